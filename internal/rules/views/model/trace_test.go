@@ -53,6 +53,20 @@ func TestTracesOfTheMachineFollowTheRules(t *testing.T) {
 	t.Logf("%d traces with %d steps", checked, steps)
 }
 
+// In this schedule, one message both contradicts a reader's closing entry and gives it the last answer but its own.
+func TestAReaderThatHasJustLeftItsViewMayCountItself(t *testing.T) {
+	t.Parallel()
+	needSpin(t)
+	trace, _ := record(viewsim.NewPlayer(), 117900885820860)
+	settle := slices.IndexFunc(trace, func(s viewsim.Step) bool { return s.Kind == "settle" })
+	if settle < 1 || trace[settle-1].Kind != "revoke" {
+		t.Fatalf("the read does not end as its node leaves:\n%s", trace)
+	}
+	if violated, at := check(t, trace); violated != "" {
+		t.Fatalf("the last of these steps violates %s:\n%s", violated, trace[:at+1])
+	}
+}
+
 func TestMostSchedulesFitIntoATraceAndHaveEveryKindOfStep(t *testing.T) {
 	t.Parallel()
 	const seeds = 200

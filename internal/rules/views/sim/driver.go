@@ -99,6 +99,7 @@ func (r *run) perform(p *node, rd views.Ready) {
 	}
 	if rd.Contradicted != nil {
 		r.abandon(p, rd.Contradicted)
+		r.recorder.left()
 	}
 	if rd.Closed {
 		p.closed = rd.Attested

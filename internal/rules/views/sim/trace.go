@@ -63,6 +63,11 @@ type recorder struct {
 	sent     map[Step]bool // a statement is recorded only when it is first sent
 	entered  [traceNodes]uint64
 	overflow bool
+
+	// A machine that is contradicted leaves its view first, and may then answer as if its log had been dropped.
+	// Its driver drops the log only after it has sent the answers, so they are held back until then.
+	leaving bool
+	held    Trace
 }
 
 // records reports whether a node's steps are recorded. One whose disk may be restored counts as Byzantine.
@@ -70,6 +75,22 @@ func (t *recorder) records(p *node) bool { return t != nil && p.honest() && p.in
 
 func (t *recorder) add(kind string, p *node, view, head, other int) {
 	t.steps = append(t.steps, Step{kind, p.index, view, head, other})
+}
+
+// answering records an answer to a read, or the end of a read's questions.
+func (t *recorder) answering(kind string, p *node, view, head, other int) {
+	if t.leaving {
+		t.held = append(t.held, Step{kind, p.index, view, head, other})
+	} else {
+		t.add(kind, p, view, head, other)
+	}
+}
+
+// left records the answers that were held back.
+func (t *recorder) left() {
+	if t != nil {
+		t.steps, t.held, t.leaving = append(t.steps, t.held...), nil, false
+	}
 }
 
 func (t *recorder) view(v attest.View) int {
@@ -149,6 +170,9 @@ func (t *recorder) ready(p *node, rd *views.Ready) {
 	if !t.records(p) {
 		return
 	}
+	// One that has learned of a later view no longer answers, so its answers came first.
+	c := rd.Contradicted
+	t.leaving = c != nil && rd.Reset == nil && c.View.Generation <= p.machine.View().Generation
 	for _, parcel := range rd.Send {
 		if m, err := views.Decode(parcel.Message); err == nil { // an oracle reports the error
 			t.send(p, t.r.named(p.epoch, parcel.To), m)
@@ -206,7 +230,7 @@ func (t *recorder) send(p, to *node, m views.Message) {
 	}
 	if a.Told && a.Question != 0 && to.read != nil && ep.seat(p) >= 0 {
 		view, head := t.highestIn(a.Statements, ep.Q())
-		t.add("answer", p, view, head, to.index)
+		t.answering("answer", p, view, head, to.index)
 	}
 }
 
@@ -227,8 +251,8 @@ func (t *recorder) settle(p *node, f *views.Fresh) {
 	switch {
 	case !t.records(p):
 	case f.Size == 0:
-		t.add("settle", p, 0, number(p.epoch.opening.head), 0)
+		t.answering("settle", p, 0, number(p.epoch.opening.head), 0)
 	default:
-		t.add("settle", p, t.view(f.View), slices.IndexFunc(t.r.entries, func(e *entry) bool { return e.head.Size == f.Size }), 0)
+		t.answering("settle", p, t.view(f.View), slices.IndexFunc(t.r.entries, func(e *entry) bool { return e.head.Size == f.Size }), 0)
 	}
 }

@@ -118,8 +118,8 @@ func (s scoper) ofCommand(p Part) (exact, wider toolcall.Scope, ok bool) {
 	} else if shared > 0 {
 		words = slices.Concat(words[:1], command.Action[1:], command.Rest)
 	}
-	if file := p.about.redirected; file != nil && file.text != os.DevNull && !takesData(command) {
-		words, shared = append(words, "<", file.text), 0 // another file could make it do anything else
+	if len(p.about.Inputs) > 0 && !takesData(command) {
+		words, shared = slices.Concat(words, []string{"<"}, p.about.Inputs), 0 // another file could make it do anything else
 	}
 	if s.direct {
 		words[0] = cmp.Or(p.about.Program, words[0])
@@ -262,8 +262,7 @@ func (s scoper) relatedTo(p Part, exact, wider toolcall.Scope) (scopes []toolcal
 
 // saysAll reports whether a command's words, with the name of a redirected file, say what it does.
 func saysAll(p Part) bool {
-	unknownFile := p.about.redirected != nil && p.about.redirected.is != exact
-	return !p.about.Piped && p.about.Input == "" && !unknownFile || takesData(p.about.Command)
+	return !p.about.Piped && p.about.Input == "" && !p.about.unknownInput || takesData(p.about.Command)
 }
 
 // takesData reports whether a command's input is known to be only data.

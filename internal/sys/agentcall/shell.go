@@ -224,7 +224,8 @@ func (l *line) add(words []value, at frame, s state) bool {
 		p.Paths = commandPart(p.Words, at.pathsFrom).Paths
 	}
 	p.about.Wrapped, p.about.Piped, p.about.Printed = at.wrapped, at.piped, at.printed
-	p.about.Inputs, p.about.Embedded, p.about.redirected = at.inputs, at.heredoc, at.file
+	p.about.Inputs, p.about.Embedded = at.inputs, at.heredoc
+	p.about.unknownInput = at.file != nil && at.file.is != exact
 	p.about.script = l.writtenTo(words[0], dirs)
 	if !onlyShows(words) {
 		for i, word := range words {

@@ -59,7 +59,10 @@ func TestNoOfferCoversAnotherFileThatDecidesWhatACommandDoes(t *testing.T) {
 	h.Write("app/README.md", "")
 	scopes := func(line string) (exact, like []toolcall.Scope) {
 		c := agentcall.Payload{Dir: h.Path("app"), Tool: "Bash", Input: map[string]any{"command": line}}.Call("agent", "")
-		return agentcall.Scopes(c, slices.DeleteFunc(c.Parts, func(p agentcall.Part) bool { return agentcall.About(p).Kind == agentcall.Read }))
+		notHeld := func(p agentcall.Part) bool {
+			return slices.Index(p.Words, "cd") == 0 || agentcall.About(p).Kind == agentcall.Read
+		}
+		return agentcall.Scopes(c, slices.DeleteFunc(slices.Clone(c.Parts), notHeld))
 	}
 	covers := func(first, second string) bool {
 		_, like := scopes(first)
@@ -76,6 +79,11 @@ func TestNoOfferCoversAnotherFileThatDecidesWhatACommandDoes(t *testing.T) {
 		if covers(command+" < one", command+" < two") || covers(command+` < "$F"`, command+` < "$F"`) || covers(command, command+" < two") {
 			t.Errorf("an offer for %s covers another file", command)
 		}
+	}
+	h.Write("app/a/up.sql", "")
+	h.Write("app/b/up.sql", "")
+	if covers("cd a && psql < up.sql", "cd b && psql < up.sql") || covers("psql < b/up.sql", "psql < */up.sql") {
+		t.Error("an offer covers a file in another directory")
 	}
 	if !covers("wc -l < one", "wc -l < two") || !covers("./import", "./import < /dev/null") {
 		t.Error("an input that is only data narrows an offer")

@@ -63,6 +63,7 @@ func TestARetryTakesOverOnlyAnApprovalOfTheSameFilesAndCommits(t *testing.T) {
 		change func()
 	}{
 		{"git stash drop", stash}, {"rm notes.md", touch}, {". ./.env; npm publish", func() { edit("shop/.env") }},
+		{"rm -f notes.md", func() { must(0, os.RemoveAll(home.Path("audit.runs"))) }}, // without the note, nothing is known
 	} {
 		call.change()
 		first, _ := attempt(call.line)

@@ -70,7 +70,8 @@ func TestNoOfferCoversAnotherFileThatDecidesWhatACommandDoes(t *testing.T) {
 		return exact != nil && toolcall.Covered(exact, like)
 	}
 	for _, command := range []string{
-		"sqlite3 app.db", "psql", "docker exec -i db mysql", "mongosh", "redis-cli", "bq query", "kubectl apply -f -",
+		"sqlite3 app.db", "psql", "docker exec -i db mysql", "mongosh", "redis-cli", "bq query", "http example.org",
+		"kubectl exec -i db -- psql", "ssh db psql", "docker compose exec -T db psql", "uv run pgcli", "npm exec mongosh", "kubectl apply -f -",
 		"bash", "python3 -u", "python3 manage.py shell", "rails db", "./import",
 	} {
 		if !covers(command+" < one", command+" < one") {

@@ -80,6 +80,7 @@ func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
 	d.Write("app/tidy.sql", "DELETE FROM private;\n")
 	d.run("echo private > dbpw")
 	d.Write("app/pw.mysql", "private\n")
+	d.Write("app/mine", "private\n")
 	d.Write("app/.pgsql", "private\n")
 	for _, line := range []string{
 		`cat knexfile.js tidy.sql; echo 'SELECT 1' | psql`, `mysql -p"$(cat dbpw)" -e 'CREATE DATABASE x'`,
@@ -90,6 +91,7 @@ func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
 		"sudo -u postgres psql <<E\nALTER USER a PASSWORD '$(cat dbpw)';\nE", `psql <<< "ALTER USER a PASSWORD '$(< dbpw)'"`,
 		"python3 - <<E\nkey = '$(cat dbpw)'\nE\npsql -c 'CREATE DATABASE x'",
 		"node <<E\nlogin(\n\"$(< dbpw)\"\n)\nE\npsql -c 'CREATE DATABASE x'", "cat <<E | psql\nALTER USER a PASSWORD '$(cat dbpw)';\nE",
+		`cat mine | sudo -S mysql shop`,
 		`while read pw; do psql -c 'CREATE DATABASE x'; done < dbpw`, `mysql --defaults-extra-file=dbpw -e 'CREATE DATABASE x'`,
 	} {
 		if _, change := d.expect(shell(line), "deploy"); len(change.Scripts) > 0 {

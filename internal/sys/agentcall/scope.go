@@ -270,7 +270,7 @@ func takesData(command effects.Description) bool {
 	if command.Does == effects.Read || command.Class != nil {
 		return true
 	}
-	return command.Known && command.Action != nil && !command.Statements &&
+	return command.Known && command.Action != nil &&
 		command.Does&effects.Risky&^command.Usual == 0 && command.Does&onlyExactly == 0
 }
 

@@ -121,7 +121,11 @@ func TestWorkIsFollowedIntoAStashThatIsDropped(t *testing.T) {
 	d.expectEach("destroy g h notes", "git stash && git stash drop", "git stash push -m mine; git stash clear")
 	d.expectEach("destroy g h junk notes", "git stash -u && git stash drop", "git stash push --include-untracked && git stash drop")
 	d.expectEach("destroy g h junk local.db notes", "git stash -qa && git stash clear")
-	d.expectEach("destroy h", "git stash push -- h && git stash drop")
+	d.expectEach("destroy h", "git stash push -- h && git stash drop", "git stash push h -m notes && git stash drop",
+		"git stash -- h && git stash drop")
+	d.expectEach("destroy g h notes", "git stash -m'backup' && git stash drop", "git stash save h && git stash drop",
+		"git stash && git stash apply 1 && git stash drop")
+	d.expectEach("destroy g h junk local.db notes", "git stash push h --al && git stash drop")
 	d.expectEach("destroy", "git stash && git stash apply && git stash drop", "git stash drop")
 	d.expectEach("", "git stash -u", "git stash && git stash pop")
 }

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/pflag"
+
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/git"
 )
@@ -24,28 +26,40 @@ func (d discard) ofStash(args []string) (found survey) {
 			found.add(stashed())
 		}
 	case among(args[0], "pop apply branch"):
-		d.stashes = d.stashes[:max(0, len(d.stashes)-1)] // that work is in the files again
-		d.followStash(operands(args))
+		words := operands(args)
+		stash := namedStash(words)
+		if last := len(d.stashes) - 1; last >= 0 && among(stash, newestStash) {
+			d.stashes = d.stashes[:last] // that work is in the files again
+		}
+		if words[0] != "apply" {
+			d.followStash(stash)
+		}
 	}
 	return found
 }
 
-// stashed is the work that git stash push takes out of the files. Only the pathspecs after -- narrow it.
+func stashFlags() *pflag.FlagSet {
+	flags := switches("all,a include-untracked,u keep-index,k no-keep-index patch,p staged,S quiet,q")
+	flags.StringP("message", "m", "", "")
+	return flags
+}
+
+// stashed is the work that git stash push takes out of the files. An unknown option may reach any of them.
 func (d discard) stashed(args []string) (found survey) {
 	if !d.open() {
 		return survey{}
 	}
-	pathspecs := []string{everything}
-	if end := slices.Index(args, "--"); end >= 0 && end+1 < len(args) {
-		args, pathspecs = args[:end], args[end+1:]
+	flags, pathspecs := stashFlags(), []string{everything}
+	known := flags.Parse(args) == nil
+	words := flags.Args()
+	if slices.Index(args, "push") == 0 {
+		words = words[1:]
 	}
-	has := func(letter, name string) bool {
-		return slices.ContainsFunc(args, func(word string) bool {
-			return word == name || strings.HasPrefix(word, "-") && !strings.HasPrefix(word, "--") && strings.Contains(word, letter)
-		})
+	if known && len(words) > 0 && args[0] != "save" { // the operands of save are a message
+		pathspecs = words
 	}
 	found.add(d.restored("", pathspecs, true))
-	if all := has("a", "--all"); all || has("u", "--include-untracked") {
+	if all := !known || flags.Changed("all"); all || flags.Changed("include-untracked") {
 		_ = d.flags.Set("d", "1") // both flags are declared
 		if all {
 			_ = d.flags.Set("x", "1")
@@ -56,9 +70,8 @@ func (d discard) stashed(args []string) (found survey) {
 }
 
 // followStash notes the files of a stash that is applied and dropped, so that a later part is seen to lose them.
-func (d discard) followStash(words []string) {
-	stash := droppedStash(words)
-	if stash == "" || !d.open() {
+func (d discard) followStash(stash string) {
+	if !d.open() {
 		return
 	}
 	stashes := []string{stash}
@@ -102,21 +115,19 @@ func (d discard) filesOf(revision string) map[string]sizedBlob {
 	return files
 }
 
-// droppedStash is the revision that the operands of git stash apply and drop, if they do.
-func droppedStash(words []string) string {
-	switch {
-	case len(words) > 0 && words[0] == "pop":
-		words = words[1:]
-	case len(words) > 1 && words[0] == "branch":
-		words = words[2:]
-	default:
-		return ""
+const newestStash = "refs/stash stash stash@{0}"
+
+// namedStash is the revision that the operands of git stash pop, apply or branch name.
+func namedStash(words []string) string {
+	at := 1
+	if words[0] == "branch" {
+		at = 2
 	}
-	if len(words) == 0 {
+	if len(words) <= at {
 		return "refs/stash"
 	}
-	if _, err := strconv.Atoi(words[0]); err == nil {
-		return "stash@{" + words[0] + "}"
+	if _, err := strconv.Atoi(words[at]); err == nil {
+		return "stash@{" + words[at] + "}"
 	}
-	return words[0]
+	return words[at]
 }

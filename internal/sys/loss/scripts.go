@@ -36,7 +36,7 @@ func (e examiner) Script(parts []agentcall.Part) (text string) {
 	}
 	for _, file := range files {
 		if e.isText(file) && e.unreviewed(file) {
-			listable := !mayBeValues || among(endingOf(file), scriptEndings)
+			listable := func(string) bool { return !mayBeValues || among(endingOf(file), scriptEndings) }
 			text += ownDirectory.ReplaceAllString(e.script(file, listable), directoryOf(file)) + "\n"
 		}
 	}
@@ -85,23 +85,24 @@ func (e examiner) unreviewed(file string) bool {
 
 // script returns a file's text, and binds the approval to it. The request lists the file only if it is listable,
 // because a file that is not run may have data or settings.
-func (e examiner) script(file string, listable bool) string {
+func (e examiner) script(file string, listable func(text string) bool) string {
 	if text, known := e.texts[file]; known {
 		return text
 	}
 	text := startOf(file, maxContent)
+	judged := strings.Clone(text[:min(len(text), maxScript)])
 	masked := e.masked(text) // for the hash too, against which a password could be guessed
 	script := toolcall.Script{Path: e.name(file), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(masked)))}
 	if len(e.scripts) < maxShown && !e.private(file) {
 		script.Text, script.Cut = shown(masked)
 	}
-	if len(e.scripts) < maxListed && !e.secret(file) && listable { // the hash of a short secret would give it away
+	if len(e.scripts) < maxListed && !e.secret(file) && listable(judged) { // the hash of a short secret would give it away
 		e.scripts = append(e.scripts, script)
 	} else {
 		e.versions[file+" text"] = fmt.Sprintf("%x", sha256.Sum256([]byte(text)))
 	}
-	e.texts[file] = strings.Clone(text[:min(len(text), maxScript)])
-	return e.texts[file]
+	e.texts[file] = judged
+	return judged
 }
 
 // private reports whether a script may be ignored, or kept out of any repository, because it has a person's credentials.

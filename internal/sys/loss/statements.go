@@ -51,10 +51,12 @@ func (e examiner) ofStatements(p agentcall.Part) (does effects.Set) {
 			continue
 		}
 		seen[file] = true
-		found := given(startOf(file, maxScript))
 		// The run may also have written a password or settings, so a file of its own is listed only if it is run.
-		isRun := slices.Contains(runs, file) || found.Does != bare.Does
-		e.script(file, among(endingOf(file), statementEndings) || isRun && e.stock.owns(file))
+		listable := func(text string) bool {
+			isRun := slices.Contains(runs, file) || given(text).Does != bare.Does
+			return among(endingOf(file), statementEndings) || isRun && e.stock.owns(file)
+		}
+		found := given(e.script(file, listable))
 		does |= found.Does
 		for _, name := range found.Files {
 			if !slices.Contains(bare.Files, name) { // psql's \ir starts at the directory of the file that has it

@@ -55,9 +55,10 @@ func (c *call) noteAttempt(f findings) {
 }
 
 // tookOverOtherVersion reports whether a call's approval was asked for by an attempt that found other files or commits.
+// A standing approval that releases a retry has the first attempt's id too, but is bound to no version.
 func (c *call) tookOverOtherVersion(f findings) bool {
 	d := c.decision
-	return d != nil && d.CallID != c.ID && runfiles.Attempts(c.book.ledgers).Differs(d.CallID, f.files.Version())
+	return d != nil && !d.Standing() && d.CallID != c.ID && runfiles.Attempts(c.book.ledgers).Differs(d.CallID, f.files.Version())
 }
 
 // lossText is empty if a change loses nothing.

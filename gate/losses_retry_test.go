@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"sync"
 	"testing"
 	"time"
 
@@ -20,30 +21,68 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-func TestARetryTakesOverOnlyAnApprovalOfTheSameFilesAndCommits(t *testing.T) {
-	c, home := newCluster(t, 1), gittree.At(t, t.TempDir())
-	home.Repository("shop")
-	audit := must(gate.OpenAudit(home.Path("audit")))
-	defer audit.Close()
-	// attempt gives up as soon as it opens a decision, and returns that decision's subject.
-	attempt := func(line string) (opened string, err error) {
-		g := must(gate.New(gate.Config{
-			Policy: must(policy.Parse([]byte("takeover: true\n" + lossPolicy))), Client: c.as("eve", client.Proven()), Audit: audit,
-		}))
-		ctx, cancel := context.WithCancel(t.Context())
-		defer cancel()
-		waiting := func(string) {
-			var last struct{ Step, Subject string }
-			lines := bytes.Split(must(os.ReadFile(home.Path("audit"))), []byte("\n"))
-			if must(0, json.Unmarshal(lines[len(lines)-2], &last)); last.Step == "proposed" {
-				opened = last.Subject
-				cancel()
-			}
+// shop is a repository in which an agent's calls are held, and taken over by their retries.
+type shop struct {
+	t     *testing.T
+	c     *cluster
+	home  gittree.Home
+	audit *gate.Audit
+}
+
+func newShop(t *testing.T) shop {
+	s := shop{t: t, c: newCluster(t, 1), home: gittree.At(t, t.TempDir())}
+	s.home.Repository("shop")
+	s.audit = must(gate.OpenAudit(s.home.Path("audit")))
+	t.Cleanup(func() { s.audit.Close() })
+	return s
+}
+
+func (s shop) guard(ctx context.Context, line string, waiting func(string)) error {
+	g := must(gate.New(gate.Config{
+		Policy: must(policy.Parse([]byte("takeover: true\n" + lossPolicy))), Client: s.c.as("eve", client.Proven()), Audit: s.audit,
+	}))
+	payload := agentcall.Payload{Session: "one", Dir: s.home.Path("shop"), Tool: "Bash", Input: map[string]any{"command": line}}
+	return g.Guard(ctx, payload.Call("claude-code", ""), waiting, func([]*gate.Decision) gate.Ending { return takeover.Unknown })
+}
+
+// attempt gives up as soon as it opens a decision, and returns that decision's subject.
+func (s shop) attempt(line string) (opened string, err error) {
+	ctx, cancel := context.WithCancel(s.t.Context())
+	defer cancel()
+	err = s.guard(ctx, line, func(string) {
+		var last struct{ Step, Subject string }
+		lines := bytes.Split(must(os.ReadFile(s.home.Path("audit"))), []byte("\n"))
+		if must(0, json.Unmarshal(lines[len(lines)-2], &last)); last.Step == "proposed" {
+			opened = last.Subject
+			cancel()
 		}
-		payload := agentcall.Payload{Session: "one", Dir: home.Path("shop"), Tool: "Bash", Input: map[string]any{"command": line}}
-		err = g.Guard(ctx, payload.Call("claude-code", ""), waiting, func([]*gate.Decision) gate.Ending { return takeover.Unknown })
-		return opened, err
+	})
+	return opened, err
+}
+
+func TestAStandingApprovalReleasesARetryWhateverTheFirstAttemptFound(t *testing.T) {
+	s := newShop(t)
+	s.home.Write("shop/.env", "A=1\n")
+	if opened, err := s.attempt(". ./.env; npm publish"); opened == "" {
+		t.Fatalf("the call is not held: %v", err)
 	}
+	must(0, os.RemoveAll(s.home.Path("audit.runs")))
+	other := &trial{lab: &lab{t: t}, c: s.c, extended: map[string]bool{}}
+	other.subject, _ = s.attempt("npm publish")
+	allow := sync.OnceFunc(func() {
+		if other.accept("ada", false); !other.extended["ada"] {
+			t.Fatal("there is no offer")
+		}
+		s.c.vote(t, other.subject, "ada:yes")
+	})
+	if err := s.guard(t.Context(), ". ./.env; npm publish", func(string) { allow() }); err != nil {
+		t.Errorf("the retry is not released: %v", err)
+	}
+}
+
+func TestARetryTakesOverOnlyAnApprovalOfTheSameFilesAndCommits(t *testing.T) {
+	s := newShop(t)
+	c, home, attempt := s.c, s.home, s.attempt
 	n := 0
 	touch := func() {
 		n++

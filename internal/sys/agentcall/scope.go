@@ -270,7 +270,7 @@ func takesData(command effects.Description) bool {
 	if command.Does == effects.Read || command.Class != nil {
 		return true
 	}
-	return command.Known && command.Action != nil &&
+	return command.Known && command.Action != nil && !command.Statements &&
 		command.Does&effects.Risky&^command.Usual == 0 && command.Does&onlyExactly == 0
 }
 

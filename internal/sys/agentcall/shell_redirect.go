@@ -129,6 +129,12 @@ func (l *line) addFile(kind string, file value, at frame, s state) {
 	l.parts = append(l.parts, p)
 }
 
+// hasKnownSource reports whether the paths of a redirected file say what is read. The name of a descriptor does not.
+func hasKnownSource(file value, paths []string) bool {
+	descriptor := strings.HasPrefix(file.text, "/dev/fd/") || strings.HasPrefix(file.text, "/proc/self/fd/")
+	return file.is == exact && !descriptor && (len(paths) > 0 || file.text == "/dev/null")
+}
+
 func isQuoted(r *syntax.Redirect, at frame) bool {
 	return r.Op != syntax.WordHdoc && strings.ContainsAny(at.source(r.Word), `'"\`)
 }

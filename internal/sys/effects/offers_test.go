@@ -81,10 +81,21 @@ func TestNoOfferCoversAnotherFileThatDecidesWhatACommandDoes(t *testing.T) {
 			t.Errorf("an offer for %s covers another file", command)
 		}
 	}
+	if covers("python3 -m app db psql < one", "python3 -m app db psql < two") {
+		t.Error("an offer for a module that runs a client covers another file")
+	}
 	h.Write("app/a/up.sql", "")
 	h.Write("app/b/up.sql", "")
 	if covers("cd a && psql < up.sql", "cd b && psql < up.sql") || covers("psql < b/up.sql", "psql < */up.sql") {
 		t.Error("an offer covers a file in another directory")
+	}
+	for _, line := range []string{
+		"( psql < /dev/stdin ) <<< 'DROP TABLE x;'", "{ psql < /dev/stdin; } < two", "psql 2< two < /dev/stderr",
+		"{ psql < /dev/fd/0; } < two", "{ psql < /proc/self/fd/0; } < two",
+	} {
+		if exact, like := scopes(line); exact != nil || like != nil {
+			t.Errorf("%s has a scope, which does not name its input", line)
+		}
 	}
 	if !covers("wc -l < one", "wc -l < two") || !covers("./import", "./import < /dev/null") {
 		t.Error("an input that is only data narrows an offer")

@@ -84,7 +84,7 @@ func (e examiner) ofGit(dir string, parts []agentcall.Part) (found survey) {
 	case among(command, "switch checkout merge rebase pull cherry-pick"):
 		found.lost = d.overwritten(command, args).lost
 	case command == "stash":
-		found.lost = d.ofStash(args).lost
+		found.lost = d.ofStash(args, p.Opaque).lost
 	case among(command, "add stage"):
 		e.adds = true
 		e.staging = append(e.staging, func(ctx context.Context) []string { return e.stock.unstaged(ctx, dir, args) })

@@ -124,7 +124,8 @@ func TestWorkIsFollowedIntoAStashThatIsDropped(t *testing.T) {
 	d.expectEach("destroy h", "git stash push -- h && git stash drop", "git stash push h -m notes && git stash drop",
 		"git stash -- h && git stash drop")
 	d.expectEach("destroy g h notes", "git stash -m'backup' && git stash drop", "git stash save h && git stash drop",
-		"git stash && git stash apply 1 && git stash drop")
+		"git stash && git stash apply 1 && git stash drop", "git stash push $(git diff --name-only) && git stash drop",
+		"git diff --name-only | xargs git stash push && git stash drop", "git stash push -- $FILES && git stash drop")
 	d.expectEach("destroy g h junk local.db notes", "git stash push h --al && git stash drop")
 	d.expectEach("destroy", "git stash && git stash apply && git stash drop", "git stash drop")
 	d.expectEach("", "git stash -u", "git stash && git stash pop")

@@ -17,10 +17,10 @@ import (
 )
 
 // ofStash follows a command of git stash, and returns what it loses of the work that the call has stashed.
-func (d discard) ofStash(args []string) (found survey) {
+func (d discard) ofStash(args []string, opaque bool) (found survey) {
 	switch {
 	case len(args) == 0, strings.HasPrefix(args[0], "-"), among(args[0], "push save"):
-		d.stashes = append(d.stashes, func() survey { return d.stashed(args) })
+		d.stashes = append(d.stashes, func() survey { return d.stashed(args, opaque) })
 	case among(args[0], "drop clear"):
 		for _, stashed := range d.stashes {
 			found.add(stashed())
@@ -45,7 +45,8 @@ func stashFlags() *pflag.FlagSet {
 }
 
 // stashed is the work that git stash push takes out of the files. An unknown option may reach any of them.
-func (d discard) stashed(args []string) (found survey) {
+// The operands of an opaque command narrow nothing, because they are only known when it runs.
+func (d discard) stashed(args []string, opaque bool) (found survey) {
 	if !d.open() {
 		return survey{}
 	}
@@ -55,7 +56,7 @@ func (d discard) stashed(args []string) (found survey) {
 	if slices.Index(args, "push") == 0 {
 		words = words[1:]
 	}
-	if known && len(words) > 0 && args[0] != "save" { // the operands of save are a message
+	if known && !opaque && len(words) > 0 && args[0] != "save" { // the operands of save are a message
 		pathspecs = words
 	}
 	found.add(d.restored("", pathspecs, true))

@@ -437,7 +437,13 @@ func TestExecRunsTheApprovedCommandOnceAndPassesOnItsExitCode(t *testing.T) {
 	if shown := term.until("[q] quit: ", "l\n"); !strings.Contains(shown, `'a b' '$(x)' --json`) || !strings.Contains(shown, `{"commit":"abc"}`) || !strings.Contains(shown, h.project) || cli.Exists(filepath.Join(h.project, "ran")) {
 		t.Error(shown)
 	}
-	term.until("For how long? [a time", "1h\n")
+	term.until("For how long? [a time", "31d\n")
+	term.until("give a time from 1s to 30d", "l\n")
+	term.until("For how long? [a time", "soon\n")
+	term.until("Nothing is allowed yet: not a duration", "l\n")
+	term.until("For how long? [a time", "0s\n")
+	term.until("give a time from 1s to 30d", "l\n")
+	term.until("For how long? [a time", "30 days\n")
 	if e := <-ended; e.code != 3 || e.out != "in\x1b" || string(must(os.ReadFile(filepath.Join(h.project, "ran")))) != "a b|$(x)|--json|" {
 		t.Fatalf("%+v", e)
 	}

@@ -2,6 +2,7 @@ package decidecmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -15,10 +16,14 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
 // runLife ends a standing approval for one run, whose own end the cluster does not learn.
 const runLife = 12 * time.Hour
+
+// longestLife is the most that gate.allow accepts.
+const longestLife = 30 * 24 * time.Hour
 
 // offer is the standing approval that a request offers, and what a person can accept in its place.
 type offer struct{ takeover.Standing }
@@ -59,13 +64,13 @@ func (o offer) breadths() []breadth {
 func (o offer) mayLeaveOut(chosen []toolcall.Scope) bool { return o.Parts != nil && len(chosen) > 1 }
 
 // changed returns the scopes that are chosen after an input such as e or -2, or nil for any other input.
-func (o offer) changed(chosen []toolcall.Scope, input string) []toolcall.Scope {
+func (o offer) changed(chosen []toolcall.Scope, text string) []toolcall.Scope {
 	for _, b := range o.breadths() {
-		if b.key == input {
+		if b.key == text {
 			return b.scopes
 		}
 	}
-	if n, _ := strconv.Atoi(input); o.mayLeaveOut(chosen) && n < 0 && n >= -len(chosen) {
+	if n, _ := strconv.Atoi(text); o.mayLeaveOut(chosen) && n < 0 && n >= -len(chosen) {
 		return slices.Delete(slices.Clone(chosen), -n-1, -n)
 	}
 	return nil
@@ -109,7 +114,7 @@ func (r request) fromHook() bool {
 func (d *dialogue) accept(ctx context.Context, r request) (accepted bool, err error) {
 	o := *r.offer
 	body := takeover.AllowBody{StandingBody: takeover.StandingBody{Gate: o.Gate, Subject: o.Subject}}
-	question := "For how long? " + cli.Yes(o.Run != "", "[r] this run, at most 12h  ") + "[a time such as 30m or 8h]  [Enter] back: "
+	question := "For how long? " + cli.Yes(o.Run != "", "[r] this run, at most 12h  ") + "[a time such as 30m, 8h or 7d]  [Enter] back: "
 	var text string
 	for chosen := o.Scopes; len(chosen) > 0; chosen = o.changed(chosen, text) {
 		body.Scopes = chosen
@@ -118,17 +123,30 @@ func (d *dialogue) accept(ctx context.Context, r request) (accepted bool, err er
 			return false, err
 		}
 	}
-	lasts, _ := time.ParseDuration(text) // anything else leads back
-	if text == "r" && o.Run != "" {
+	lasts, err := lifeOf(text)
+	switch {
+	case text == "":
+		return false, nil
+	case text == "r" && o.Run != "":
 		lasts, body.Run = runLife, o.Run
-	}
-	if body.ForMS = lasts.Milliseconds(); lasts <= 0 {
+	case err != nil:
+		fmt.Fprintf(d.screen, "Nothing is allowed yet: %v.\n", err)
 		return false, nil
 	}
+	body.ForMS = lasts.Milliseconds()
 	ctx, cancel := context.WithTimeout(ctx, d.app.Timeout)
 	defer cancel()
 	_, _, err = client.Do(ctx, d.client, takeover.KindAllow, body)
 	return err == nil, err
+}
+
+// lifeOf parses how long a standing approval is to last.
+func lifeOf(text string) (time.Duration, error) {
+	lasts, err := input.Duration(text)
+	if err == nil && (lasts < time.Second || lasts > longestLife) {
+		return 0, errors.New("give a time from 1s to 30d")
+	}
+	return lasts, err
 }
 
 // unlessSent removes an accepted offer if the yes has failed, so that a later, plain yes allows only its call.

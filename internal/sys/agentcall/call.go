@@ -124,7 +124,8 @@ type Details struct {
 	reads  bool           // it changes nothing, even if what it reads is secret
 	search *places.Search // of the directories whose files it prints
 
-	unknownInput bool // the file on its standard input is only known when the line runs
+	source       []string // the names of the file on its standard input
+	unknownInput bool     // that file is only known when the line runs
 
 	text    string   // that the parser has given up on; the part's words are only its fields
 	script  string   // what the line has written to the file that the part runs

@@ -118,8 +118,8 @@ func (s scoper) ofCommand(p Part) (exact, wider toolcall.Scope, ok bool) {
 	} else if shared > 0 {
 		words = slices.Concat(words[:1], command.Action[1:], command.Rest)
 	}
-	if len(p.about.Inputs) > 0 && !takesData(command) {
-		words, shared = slices.Concat(words, []string{"<"}, p.about.Inputs), 0 // another file could make it do anything else
+	if p.about.source != nil && !takesData(command) {
+		words, shared = slices.Concat(words, []string{"<"}, p.about.source), 0 // another file could make it do anything else
 	}
 	if s.direct {
 		words[0] = cmp.Or(p.about.Program, words[0])

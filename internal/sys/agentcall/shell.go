@@ -225,7 +225,10 @@ func (l *line) add(words []value, at frame, s state) bool {
 	}
 	p.about.Wrapped, p.about.Piped, p.about.Printed = at.wrapped, at.piped, at.printed
 	p.about.Inputs, p.about.Embedded = at.inputs, at.heredoc
-	p.about.unknownInput = at.file != nil && !hasKnownSource(*at.file, at.inputs)
+	if at.file != nil {
+		names, known := sourceOf(*at.file, at.inputs)
+		p.about.source, p.about.unknownInput = names, !known
+	}
 	p.about.script = l.writtenTo(words[0], dirs)
 	if !onlyShows(words) {
 		for i, word := range words {

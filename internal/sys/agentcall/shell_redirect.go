@@ -1,6 +1,7 @@
 package agentcall
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -15,6 +16,8 @@ var (
 	delimiter = lazyregexp.New(`^(\\?\w[\w.-]*|'\w[\w .-]*'|"\w[\w .-]*")$`)
 	// numberGlob matches <1-9>, which is two redirections in bash and a glob in zsh.
 	numberGlob = lazyregexp.New(`^<\d*-\d*>`)
+	// descriptor matches the paths whose meaning depends on the process, so that they do not say what is read.
+	descriptor = lazyregexp.New(`^/(dev/(stdin|stdout|stderr|fd)|proc)(/|$)`)
 )
 
 // redirections adds a part for each file that a statement opens, and returns the frame of its command.
@@ -129,10 +132,18 @@ func (l *line) addFile(kind string, file value, at frame, s state) {
 	l.parts = append(l.parts, p)
 }
 
-// hasKnownSource reports whether the paths of a redirected file say what is read. The name of a descriptor does not.
-func hasKnownSource(file value, paths []string) bool {
-	descriptor := strings.HasPrefix(file.text, "/dev/fd/") || strings.HasPrefix(file.text, "/proc/self/fd/")
-	return file.is == exact && !descriptor && (len(paths) > 0 || file.text == "/dev/null")
+// sourceOf returns the names by which a scope knows a redirected file. On another machine, a file has no paths.
+func sourceOf(file value, paths []string) (names []string, known bool) {
+	name := path.Clean(file.text)
+	switch {
+	case file.is != exact, descriptor.MatchString(name), slices.ContainsFunc(paths, descriptor.MatchString):
+		return nil, false
+	case name == "/dev/null":
+		return nil, true
+	case len(paths) == 0:
+		return []string{file.text}, true
+	}
+	return paths, true
 }
 
 func isQuoted(r *syntax.Redirect, at frame) bool {

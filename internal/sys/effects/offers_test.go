@@ -84,6 +84,13 @@ func TestNoOfferCoversAnotherFileThatDecidesWhatACommandDoes(t *testing.T) {
 	if covers("python3 -m app db psql < one", "python3 -m app db psql < two") {
 		t.Error("an offer for a module that runs a client covers another file")
 	}
+	for _, shell := range []string{"docker exec db", "docker compose exec -T db", "kubectl exec db --", "docker run --rm image"} {
+		one, two := shell+" sh -c 'psql < /srv/one'", shell+" sh -c 'psql < /srv/two'"
+		exact, _ := scopes(one)
+		if !covers(one, one) || covers(one, two) || !slices.Contains(exact[len(exact)-1].Words, "/srv/one") {
+			t.Errorf("%s has the scopes %v", one, exact)
+		}
+	}
 	h.Write("app/a/up.sql", "")
 	h.Write("app/b/up.sql", "")
 	if covers("cd a && psql < up.sql", "cd b && psql < up.sql") || covers("psql < b/up.sql", "psql < */up.sql") {
@@ -91,7 +98,9 @@ func TestNoOfferCoversAnotherFileThatDecidesWhatACommandDoes(t *testing.T) {
 	}
 	for _, line := range []string{
 		"( psql < /dev/stdin ) <<< 'DROP TABLE x;'", "{ psql < /dev/stdin; } < two", "psql 2< two < /dev/stderr",
-		"{ psql < /dev/fd/0; } < two", "{ psql < /proc/self/fd/0; } < two",
+		"{ psql < /dev/fd/0; } < two", "{ psql < /proc/self/fd/0; } < two", "{ psql < /dev/./stdin; } < two",
+		"psql < /proc/self/cwd/one", "cd /dev && { psql < stdin; } < /two", "docker exec -i db sh -c 'psql < /dev/stdin'",
+		"docker exec -i db sh -c 'psql < /dev//fd/0'", "docker exec -i db sh -c 'psql < /proc/self/fd/0'",
 	} {
 		if exact, like := scopes(line); exact != nil || like != nil {
 			t.Errorf("%s has a scope, which does not name its input", line)

@@ -127,6 +127,7 @@ func TestWorkIsFollowedIntoAStashThatIsDropped(t *testing.T) {
 		"git stash && git stash apply 1 && git stash drop", "git stash push $(git diff --name-only) && git stash drop",
 		"git diff --name-only | xargs git stash push && git stash drop", "git stash push -- $FILES && git stash drop")
 	d.expectEach("destroy g h junk local.db notes", "git stash push h --al && git stash drop")
+	d.expectEach("destroy g h notes", "git stash --no-include-untracked && git stash drop")
 	d.expectEach("destroy", "git stash && git stash apply && git stash drop", "git stash drop")
 	d.expectEach("", "git stash -u", "git stash && git stash pop")
 }

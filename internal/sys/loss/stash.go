@@ -39,7 +39,7 @@ func (d discard) ofStash(args []string, opaque bool) (found survey) {
 }
 
 func stashFlags() *pflag.FlagSet {
-	flags := switches("all,a include-untracked,u keep-index,k no-keep-index patch,p staged,S quiet,q")
+	flags := switches("all,a include-untracked,u no-include-untracked keep-index,k no-keep-index patch,p staged,S quiet,q")
 	flags.StringP("message", "m", "", "")
 	return flags
 }

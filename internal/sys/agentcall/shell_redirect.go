@@ -134,11 +134,10 @@ func (l *line) addFile(kind string, file value, at frame, s state) {
 
 // sourceOf returns the names by which a scope knows a redirected file. On another machine, a file has no paths.
 func sourceOf(file value, paths []string) (names []string, known bool) {
-	name := path.Clean(file.text)
 	switch {
-	case file.is != exact, descriptor.MatchString(name), slices.ContainsFunc(paths, descriptor.MatchString):
+	case file.is != exact, descriptor.MatchString(path.Clean(file.text)), slices.ContainsFunc(paths, descriptor.MatchString):
 		return nil, false
-	case name == "/dev/null":
+	case file.text == "/dev/null": // not cleaned, because .. after a link leads elsewhere
 		return nil, true
 	case len(paths) == 0:
 		return []string{file.text}, true

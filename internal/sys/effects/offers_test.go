@@ -3,7 +3,9 @@
 package effects_test
 
 import (
+	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
@@ -105,6 +107,13 @@ func TestNoOfferCoversAnotherFileThatDecidesWhatACommandDoes(t *testing.T) {
 		if exact, like := scopes(line); exact != nil || like != nil {
 			t.Errorf("%s has a scope, which does not name its input", line)
 		}
+	}
+	h.Write("app/a/b/c/file", "")
+	if err := os.Symlink(h.Path("app/a/b/c"), h.Path("app/link")); err != nil {
+		t.Fatal(err)
+	}
+	if up := strings.Repeat("/..", strings.Count(h.Path("app/link"), "/")); covers("./import", "./import < "+h.Path("app/link")+up+"/dev/null") {
+		t.Error("a file behind a link passes for /dev/null")
 	}
 	if !covers("wc -l < one", "wc -l < two") || !covers("./import", "./import < /dev/null") {
 		t.Error("an input that is only data narrows an offer")

@@ -1,6 +1,7 @@
 package views
 
 import (
+	"slices"
 	"testing"
 	"time"
 )
@@ -330,6 +331,31 @@ func TestALeaderThatIsElectedDuringAResetIsNotBlamedForIt(t *testing.T) {
 	for _, p := range c.members[1:5] {
 		if blamed := c.voters.Index(p.resets[0].Leader); blamed != 0 {
 			t.Errorf("voter %d is blamed for the silence of voter 0", blamed)
+		}
+	}
+}
+
+// Only voter 2 hears the next coordinator, so it alone sees q stops while the leader is down. Its promise
+// outlasts the outage, and the others are no quorum without it.
+func TestAPromiseFromALeadersOutageEndsItsViewAfterItHasReturned(t *testing.T) {
+	c := newFixed(t, 4)
+	c.members[0].down = true
+	c.runWith(patience*3/8, c.heartbeats)
+	c.drops = func(from, to int, _ Message) bool { return from == 1 && to != 2 || to == 1 && from != 2 }
+	c.runWith(patience*3/8, c.heartbeats)
+	if promised := []uint64{c.members[2].Promised(), c.members[3].Promised()}; !slices.Equal(promised, []uint64{1, 0}) {
+		t.Fatalf("voters 2 and 3 have promised %v", promised)
+	}
+
+	c.restart(0)
+	c.write("after the outage", 0, 2, 3)
+	c.runWith(patience*3/2-2*step, c.heartbeats)
+	c.wantResets()
+
+	c.runWith(6*step, c.heartbeats)
+	for i, ground := range map[int]Ground{0: Stall, 2: Silent, 3: Stall} {
+		if resets := c.members[i].resets; len(resets) != 1 || resets[0].View.Generation != 2 || resets[0].Ground != ground {
+			t.Errorf("voter %d has seen %+v", i, resets)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func judgeResets(h *history.History, samples []history.Sample, v *Verdict) {
 		r := s.LastReset
 		stopped := fmt.Sprintf("at %v the correct leader %s was stopped on the ground %s",
 			r.At.Round(time.Millisecond), r.Leader, r.Ground)
-		switch breach := timely.breach(r, s.Epoch); {
+		switch breach := timely.breach(s); {
 		case r.Ground == "flooding": // no delay makes a leader exceed its allowance
 			v.violate("%s", stopped)
 		case breach == "":

@@ -84,6 +84,17 @@ func onGround(ground string) edit {
 	}
 }
 
+// inGeneration puts all nodes in a generation from a second on.
+func inGeneration(generation uint64, from int) edit {
+	return func(h *history.History) {
+		for i, s := range h.Samples {
+			if s.At >= seconds(from) {
+				h.Samples[i].Generation = generation
+			}
+		}
+	}
+}
+
 func TestBlamingACorrectLeaderInATimelyPeriodFails(t *testing.T) {
 	attack := attacking(2, "n4")
 	observer := eachSample("n5", 0, 40, func(s *history.Sample) { s.Role = "observer" })
@@ -113,6 +124,8 @@ func TestBlamingACorrectLeaderInATimelyPeriodFails(t *testing.T) {
 		"a busy machine keeps up":           blamed(4, attack, starving("n1", 70), starving("n2", 70)),
 		"a starved voter pauses only for R": blamed(4, attack, behind("n2", 28, 30), starving("n2", 70)),
 		"no outage explains flooding":       blamed(4, attack, killed("n2", 26, 29), onGround("flooding")),
+		"no generation is skipped":          blamed(4, attack, killed("n1", 20, 23), inGeneration(1, 9), inGeneration(2, 30)),
+		"more than f are skipped":           blamed(4, attack, killed("n1", 18, 21), inGeneration(3, 30)),
 		"the attacker claims a longer log": blamed(4, attack, killed("n2", 17, 20),
 			eachSample("n4", 0, 40, func(s *history.Sample) { s.Attested.Size = 1000 })),
 	} {
@@ -127,6 +140,7 @@ func TestAResetOutsideATimelyPeriodIsExcusedWithItsCause(t *testing.T) {
 	patient := func(h *history.History) { h.Demands.Turn = spreadTime + seconds(10) }
 	for cause, h := range map[string]*history.History{
 		"n1 was down or catching up":             blamed(4, killed("n1", 26, 29)),
+		"n1 was down or catching up from 20.0s":  blamed(4, attack, killed("n1", 20, 23), inGeneration(2, 30)),
 		"17.0s to 25.0s, and n4 was Byzantine":   blamed(4, attack, restart, unresponsive("n2", 17, 25)),
 		"17.0s to 29.0s, and n4 was Byzantine":   blamed(4, attack, restart, behind("n2", 17, 29)),
 		"17.0s to 20.0s, and n4 was Byzantine":   blamed(4, attack, restart, patient),
@@ -148,6 +162,18 @@ func TestAnExcusedResetDoesNotHideALaterOne(t *testing.T) {
 		s.LastReset = history.Reset{At: seconds(7), Leader: "n1", Ground: "stall"}
 	})
 	if v := verdictOf(blamed(4, killed("n1", 5, 8), earlier), "no-blame"); v.Violations != 1 || len(v.Excused) != 1 {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestAGenerationOfAnEarlierEpochDoesNotHideASkippedOne(t *testing.T) {
+	h := blamed(4, killed("n1", 20, 23), inGeneration(1, 0), inGeneration(0, 9), inGeneration(2, 30))
+	for i, s := range h.Samples {
+		if s.At >= seconds(9) {
+			h.Samples[i].Epoch++
+		}
+	}
+	if v := verdictOf(h, "no-blame"); v.Violations > 0 || len(v.Excused) != 1 {
 		t.Errorf("%+v", v)
 	}
 }

@@ -20,20 +20,23 @@ const (
 // timeliness decides whether the fault model promised anything to a leader.
 type timeliness struct {
 	h        *history.History
+	correct  []history.Sample
 	deadline time.Duration
 	absences []absence
 }
 
 func newTimeliness(h *history.History, correct []history.Sample) timeliness {
 	deadline := max(h.Demands.Turn-spreadTime, minDeadline)
-	return timeliness{h, deadline, append(outages(h, correct), starvations(correct, deadline/2)...)}
+	return timeliness{h, correct, deadline, append(outages(h, correct), starvations(correct, deadline/2)...)}
 }
 
-// breach says why the period before a reset was not timely, and is empty if it was. That period
-// is D + R: the voters time an item, and then reset.
-func (t timeliness) breach(r history.Reset, epoch uint64) string {
-	overlaps := func(from, to time.Duration) bool { return from <= r.At && r.At <= to+t.deadline+resetTime }
-	voters := votersOf(t.h, epoch)
+// breach says why the period before a sample's last reset was not timely, and is empty if it was. In that
+// period the voters time an item for D, wait D/2 for each of up to f coordinators that send no start, and reset within R.
+func (t timeliness) breach(s history.Sample) string {
+	r, voters := s.LastReset, votersOf(t.h, s.Epoch)
+	f := (len(voters) - 1) / 3
+	period := t.deadline + time.Duration(min(t.skipped(s), f))*t.deadline/2 + resetTime
+	overlaps := func(from, to time.Duration) bool { return from <= r.At && r.At <= to+period }
 	missing := t.byzantine(voters, r.At)
 	for _, a := range t.absences {
 		switch {
@@ -44,15 +47,26 @@ func (t timeliness) breach(r history.Reset, epoch uint64) string {
 			missing[a.node] = a.String()
 		}
 	}
-	if f := (len(voters) - 1) / 3; len(missing) > f {
+	if len(missing) > f {
 		return strings.Join(slices.Sorted(maps.Values(missing)), ", and ")
 	}
-	for _, f := range injected(t.h, false) {
-		if !isRestart(f) && overlaps(f.Start, f.End) { // the history does not say whom else it has affected
-			return fmt.Sprintf("%s lasted from %.1fs to %.1fs", f.Nemesis, f.Start.Seconds(), f.End.Seconds())
+	for _, fault := range injected(t.h, false) {
+		if !isRestart(fault) && overlaps(fault.Start, fault.End) { // the history does not say whom else it has affected
+			return fmt.Sprintf("%s lasted from %.1fs to %.1fs", fault.Nemesis, fault.Start.Seconds(), fault.End.Seconds())
 		}
 	}
 	return ""
+}
+
+// skipped counts the generations just before a sample's in which no correct node was seen.
+func (t timeliness) skipped(s history.Sample) int {
+	var before uint64
+	for _, other := range t.correct {
+		if other.Epoch == s.Epoch && other.Generation < s.Generation {
+			before = max(before, other.Generation)
+		}
+	}
+	return max(int(s.Generation-before)-1, 0)
 }
 
 func isRestart(f history.Fault) bool { return f.Nemesis == "kill" || f.Nemesis == "stop" }

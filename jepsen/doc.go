@@ -69,7 +69,7 @@
 //
 // no-blame excuses a reset if the leader or more than f voters were faulty in the D + R = 6 s before it, or if another
 // fault than a restart or an attack lasted then. Each of up to f skipped generations adds the D/2 for which the voters
-// wait for its start. The report gives the cause. A restarted voter is faulty until its attested log is at most 1 s
+// may wait for its start. The report gives the cause. A restarted voter is faulty until its attested log is at most 1 s
 // behind, but for no longer than the progress bound. A voter is also faulty while it attests nothing for more than D/2
 // and, by the kernel's count, waits for a processor for more than half of that time. Nothing excuses flooding. Delays
 // of the machine's disk are not measured. Nor does a status show that a voter has promised a generation that has not

@@ -57,12 +57,15 @@ func accusations(samples []history.Sample, excused map[string]bool) (first []his
 			continue
 		}
 		known := slices.ContainsFunc(first, func(earlier history.Sample) bool {
-			o := earlier.LastReset
-			return o.Leader == r.Leader && o.Ground == r.Ground && (o.At-r.At).Abs() <= resetTime
+			return sameReset(earlier.LastReset, r)
 		})
 		if !known {
 			first = append(first, s)
 		}
 	}
 	return first
+}
+
+func sameReset(a, b history.Reset) bool {
+	return a.Leader == b.Leader && a.Ground == b.Ground && (a.At-b.At).Abs() <= resetTime
 }

@@ -125,6 +125,7 @@ func TestBlamingACorrectLeaderInATimelyPeriodFails(t *testing.T) {
 		"a starved voter pauses only for R": blamed(4, attack, behind("n2", 28, 30), starving("n2", 70)),
 		"no outage explains flooding":       blamed(4, attack, killed("n2", 26, 29), onGround("flooding")),
 		"no generation is skipped":          blamed(4, attack, killed("n1", 20, 23), inGeneration(1, 9), inGeneration(2, 30)),
+		"an earlier reset skipped one":      blamed(4, attack, killed("n1", 20, 23), inGeneration(2, 9), inGeneration(3, 31)),
 		"more than f are skipped":           blamed(4, attack, killed("n1", 18, 21), inGeneration(3, 30)),
 		"the attacker claims a longer log": blamed(4, attack, killed("n2", 17, 20),
 			eachSample("n4", 0, 40, func(s *history.Sample) { s.Attested.Size = 1000 })),
@@ -141,6 +142,7 @@ func TestAResetOutsideATimelyPeriodIsExcusedWithItsCause(t *testing.T) {
 	for cause, h := range map[string]*history.History{
 		"n1 was down or catching up":             blamed(4, killed("n1", 26, 29)),
 		"n1 was down or catching up from 20.0s":  blamed(4, attack, killed("n1", 20, 23), inGeneration(2, 30)),
+		"n1 was down or catching up from 19.0s":  blamed(4, attack, killed("n1", 19, 23), inGeneration(2, 31)),
 		"17.0s to 25.0s, and n4 was Byzantine":   blamed(4, attack, restart, unresponsive("n2", 17, 25)),
 		"17.0s to 29.0s, and n4 was Byzantine":   blamed(4, attack, restart, behind("n2", 17, 29)),
 		"17.0s to 20.0s, and n4 was Byzantine":   blamed(4, attack, restart, patient),
@@ -171,6 +173,18 @@ func TestAGenerationOfAnEarlierEpochDoesNotHideASkippedOne(t *testing.T) {
 	for i, s := range h.Samples {
 		if s.At >= seconds(9) {
 			h.Samples[i].Epoch++
+		}
+	}
+	if v := verdictOf(h, "no-blame"); v.Violations > 0 || len(v.Excused) != 1 {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestALaterResetDoesNotHideASkippedGeneration(t *testing.T) {
+	h := blamed(4, killed("n1", 20, 23), inGeneration(2, 30), inGeneration(3, 35))
+	for i, s := range h.Samples {
+		if s.At >= seconds(35) {
+			h.Samples[i].LastReset = history.Reset{At: seconds(35), Leader: "n3", Ground: "resigned"}
 		}
 	}
 	if v := verdictOf(h, "no-blame"); v.Violations > 0 || len(v.Excused) != 1 {

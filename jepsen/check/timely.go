@@ -31,7 +31,8 @@ func newTimeliness(h *history.History, correct []history.Sample) timeliness {
 }
 
 // breach says why the period before a sample's last reset was not timely, and is empty if it was. In that
-// period the voters time an item for D, wait D/2 for each of up to f coordinators that send no start, and reset within R.
+// period the voters time an item for D, wait up to D/2 for each of at most f coordinators that send no start,
+// and reset within R.
 func (t timeliness) breach(s history.Sample) string {
 	r, voters := s.LastReset, votersOf(t.h, s.Epoch)
 	f := (len(voters) - 1) / 3
@@ -58,15 +59,21 @@ func (t timeliness) breach(s history.Sample) string {
 	return ""
 }
 
-// skipped counts the generations just before a sample's in which no correct node was seen.
+// skipped counts the generations that a sample's last reset has passed over. A node lists a reset before it
+// begins the new generation, so only its later samples may have that.
 func (t timeliness) skipped(s history.Sample) int {
-	var before uint64
+	var before, after uint64
 	for _, other := range t.correct {
-		if other.Epoch == s.Epoch && other.Generation < s.Generation {
+		if other.Epoch == s.Epoch && sameReset(other.LastReset, s.LastReset) {
+			after = max(after, other.Generation)
+		}
+	}
+	for _, other := range t.correct {
+		if other.Epoch == s.Epoch && other.Generation < after {
 			before = max(before, other.Generation)
 		}
 	}
-	return max(int(s.Generation-before)-1, 0)
+	return max(int(after-before)-1, 0)
 }
 
 func isRestart(f history.Fault) bool { return f.Nemesis == "kill" || f.Nemesis == "stop" }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"sync"
 
@@ -94,16 +95,22 @@ type AnswerProof struct {
 // ProveAnswer finds the proof of an action's first answer and the entry that
 // holds it. It refuses with not_found when the answer is not kept (any more).
 func ProveAnswer(tx machine.Tx, actor, id string) (p AnswerProof, seq uint64, err error) {
-	return new(answerTrees).prove(tx, actor, id)
+	return new(answerTrees).prove(tx, actor, id, nil)
 }
 
 // ProveAnswer is the function [ProveAnswer], but faster for many answers of one entry.
 // It is safe for concurrent use.
 func (f *FSM) ProveAnswer(tx machine.Tx, actor, id string) (p AnswerProof, seq uint64, err error) {
-	return f.answerTrees.prove(tx, actor, id)
+	return f.answerTrees.prove(tx, actor, id, nil)
 }
 
-func (c *answerTrees) prove(tx machine.Tx, actor, id string) (p AnswerProof, seq uint64, err error) {
+// ProveResult is [FSM.ProveAnswer] for a caller that has the action's result. It also succeeds
+// after an erasure has removed that result from the state, since the entry keeps its hash.
+func (f *FSM) ProveResult(tx machine.Tx, actor, id string, result json.RawMessage) (p AnswerProof, seq uint64, err error) {
+	return f.answerTrees.prove(tx, actor, id, result)
+}
+
+func (c *answerTrees) prove(tx machine.Tx, actor, id string, result json.RawMessage) (p AnswerProof, seq uint64, err error) {
 	raw, err := tx.Get(idKey(id, actor))
 	if err != nil || raw == nil {
 		return p, 0, orGone(err, id)
@@ -119,16 +126,40 @@ func (c *answerTrees) prove(tx machine.Tx, actor, id string) (p AnswerProof, seq
 	if err != nil || hashes == nil {
 		return p, 0, orGone(err, id)
 	}
-	own, count := hashLeaf(raw), len(hashes)/32
+	if p, found := c.find(k.Seq, hashes, raw); found {
+		return p, k.Seq, nil
+	}
+	if k.Code != archive.CodeErased {
+		return p, 0, fmt.Errorf("answer of %s: entry %d does not have its hash", id, k.Seq)
+	}
+	if raw, err = withResult(raw, result); err != nil {
+		return p, 0, fmt.Errorf("answer of %s: %w", id, err)
+	}
+	if p, found := c.find(k.Seq, hashes, raw); found {
+		return p, k.Seq, nil
+	}
+	return p, 0, orGone(nil, id)
+}
+
+// find proves a text if it is one of an entry's answers.
+func (c *answerTrees) find(seq uint64, hashes, text []byte) (p AnswerProof, found bool) {
+	own, count := hashLeaf(text), len(hashes)/32
 	for i := range count {
 		if [32]byte(hashes[32*i:]) == own {
-			return AnswerProof{Text: string(raw), Index: uint64(i), Count: uint64(count), Path: c.of(k.Seq, hashes).path(i)}, k.Seq, nil
+			return AnswerProof{Text: string(text), Index: uint64(i), Count: uint64(count), Path: c.of(seq, hashes).path(i)}, true
 		}
 	}
-	if k.Code == archive.CodeErased {
-		return p, 0, orGone(nil, id)
+	return p, false
+}
+
+// withResult is the text that an erased [Kept] had, if its action gave this result.
+func withResult(erased []byte, result json.RawMessage) ([]byte, error) {
+	var k Kept
+	if err := json.Unmarshal(erased, &k); err != nil {
+		return nil, err
 	}
-	return p, 0, fmt.Errorf("answer of %s: entry %d does not have its hash", id, k.Seq)
+	k.Code, k.Result = "", result
+	return k.encodeIn(nil)
 }
 
 func orGone(err error, id string) error {

@@ -183,3 +183,33 @@ func TestErasedTextIsInNoFileOfAnyNode(t *testing.T) {
 	l.must(l.Revive(l.ctx, 0))
 	l.agree(l.living()...)
 }
+
+// An erasure takes several entries, so it can remove a response between its entry and its proof.
+func TestAResponseGetsItsProofAlthoughAnErasureHasRemovedIt(t *testing.T) {
+	l := newLabOf(t, 1, quick, nil)
+	action, err := l.as("ada", l.urls...).Sign(l.ctx, "acp.submit", object{"type": "observation", "domain": "ops.storage", "payload": object{}})
+	l.must(err)
+	text, err := action.Encode()
+	l.must(err)
+	answer, err := l.Node(0).Submit(l.ctx, text)
+	l.must(err)
+	l.operate("membership.erase", archive.Subject{Kind: "acp", ID: action.ID})
+	l.await("the erasure", func() bool { return l.retention().Erasures[0].Complete })
+	_, err = l.Node(0).Prove(l.ctx, "ada", api.Wanted{Action: action.ID})
+	l.refused(err, machine.CodeNotFound, "")
+
+	for _, answer.Finality = range []api.Finality{api.Attested, api.Ordered} {
+		attested := l.Node(0).Attest(l.ctx, "ada", answer)
+		if attested.Proof == nil {
+			t.Fatalf("the %s response has no proof", answer.Finality)
+		}
+		got, err := l.trust().Check(attested.Proof)
+		if l.must(err); !bytes.Equal(got.Answer.Result, answer.Result) || got.Answer.Seq != answer.Seq {
+			t.Errorf("proven: %+v, answered: %+v", got.Answer, answer)
+		}
+	}
+	answer.Result = json.RawMessage(`{"other":1}`)
+	if p := l.Node(0).Attest(l.ctx, "ada", answer).Proof; p != nil {
+		t.Errorf("another result is proven by %s", p.Answer.Text)
+	}
+}

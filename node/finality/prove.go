@@ -2,6 +2,7 @@ package finality
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"sync/atomic"
@@ -117,12 +118,22 @@ func (s *Service) AnsweredAt(actor, id string) (size uint64, err error) {
 // ProveAnswer proves what an action was answered. It refuses with not_found when
 // the answer is not kept any more, and as [Service.Prove].
 func (s *Service) ProveAnswer(actor, id, note string) (*proof.Proof, error) {
+	return s.proveAnswer(actor, id, nil, note)
+}
+
+// ProveResult is [Service.ProveAnswer] under the latest note, for a caller that has the
+// action's result. See [fsm.FSM.ProveResult].
+func (s *Service) ProveResult(actor, id string, result json.RawMessage) (*proof.Proof, error) {
+	return s.proveAnswer(actor, id, result, "")
+}
+
+func (s *Service) proveAnswer(actor, id string, result json.RawMessage, note string) (*proof.Proof, error) {
 	var answer fsm.AnswerProof
 	var before machine.Checkpoint
 	a := s.Attested() // first, so that no reset can replace an answer that it covers
 	err := s.cfg.Store.View(func(tx machine.Tx) (err error) {
 		var seq uint64
-		if answer, seq, err = s.cfg.FSM.ProveAnswer(tx, actor, id); err != nil {
+		if answer, seq, err = s.cfg.FSM.ProveResult(tx, actor, id, result); err != nil {
 			return err
 		}
 		var ok bool

@@ -6,6 +6,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"log/slog"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/deliberatic"
@@ -24,22 +26,41 @@ func (n *Core) Attest(ctx context.Context, actor string, answer api.Answer) api.
 	if n.cfg.Unsigned {
 		return answer
 	}
-	if answer.Finality != api.Attested && n.attestation.awaitAnswer(ctx, actor, answer.ActionID) != nil {
-		return answer
+	proven, err := n.addProof(ctx, actor, answer)
+	if err == nil {
+		return proven
 	}
-	p, err := n.finality.ProveAnswer(actor, answer.ActionID, "")
+	level := slog.LevelWarn
+	if _, refused := machine.IsRefusal(err); refused || ctx.Err() != nil { // a client can cause these at will
+		level = slog.LevelDebug
+	}
+	n.log.Log(ctx, level, "a response has no proof", "action", answer.ActionID, "err", err)
+	return answer
+}
+
+// addProof passes the result along, because an erasure may have removed it from the state by now.
+func (n *Core) addProof(ctx context.Context, actor string, answer api.Answer) (api.Answer, error) {
+	if answer.Finality != api.Attested {
+		if err := n.attestation.awaitAnswer(ctx, actor, answer.ActionID, answer.Result); err != nil {
+			return answer, err
+		}
+	}
+	p, err := n.finality.ProveResult(actor, answer.ActionID, answer.Result)
 	if err != nil {
-		return answer
+		return answer, err
 	}
 	if answer.Finality != api.Attested {
 		var kept fsm.Kept
-		if json.Unmarshal([]byte(p.Answer.Text), &kept) != nil || kept.Code != "" {
-			return answer
+		if err := json.Unmarshal([]byte(p.Answer.Text), &kept); err != nil {
+			return answer, err
+		}
+		if kept.Code != "" {
+			return answer, fmt.Errorf("after a reset, the action was refused with %s", kept.Code)
 		}
 		answer.Seq, answer.StampMS, answer.Result = kept.Seq, kept.Stamp, kept.Result
 	}
 	answer.Finality, answer.Proof = api.Attested, p
-	return answer
+	return answer, nil
 }
 
 // Prove implements api.Backend.
@@ -56,7 +77,7 @@ func (n *Core) Prove(ctx context.Context, principal string, want api.Wanted) (p 
 		if err = n.attestation.awaitLeaves(ctx, *want.Leaf+1); err == nil {
 			p, err = n.finality.ProveFor(n.hooks.MayRead(ctx, principal), *want.Leaf, want.Note)
 		}
-	} else if err = n.attestation.awaitAnswer(ctx, principal, want.Action); err == nil {
+	} else if err = n.attestation.awaitAnswer(ctx, principal, want.Action, nil); err == nil {
 		p, err = n.finality.ProveAnswer(principal, want.Action, want.Note)
 	}
 	if err == nil {
@@ -70,12 +91,13 @@ func (n *Core) Prove(ctx context.Context, principal string, want api.Wanted) (p 
 }
 
 // awaitAnswer waits until the entry that holds an action's first answer is attested. It
-// refuses with not_found if the action has no answer, as after a revocation.
-func (a *attestation) awaitAnswer(ctx context.Context, actor, id string) error {
+// refuses with not_found if the action has no answer, as after a revocation. result is nil
+// if the caller does not have it.
+func (a *attestation) awaitAnswer(ctx context.Context, actor, id string, result json.RawMessage) error {
 	for {
 		var end machine.Checkpoint
 		err := a.store.ViewOrdered(func(tx machine.Tx) error {
-			_, seq, err := a.fsm.ProveAnswer(tx, actor, id)
+			_, seq, err := a.fsm.ProveResult(tx, actor, id, result)
 			if err == nil {
 				end, err = entryEnd(tx, seq)
 			}

@@ -84,6 +84,32 @@ func TestALeafIsProvenUnderTheNoteThatSomebodyTrusts(t *testing.T) {
 	}
 }
 
+// A reset can replace an ordered response, so the attested one is taken from the state.
+func TestAnOrderedResponseGivesWayToTheAttestedOne(t *testing.T) {
+	l := newLabOf(t, 1, quick, nil)
+	ada := l.as("ada", l.urls...)
+	accepted, err := ada.Do(l.ctx, string(acp.KindSubmit), submission)
+	l.must(err)
+	revoked := api.Answer{ActionID: accepted.ActionID, Seq: 1, Result: []byte(`{"revoked":true}`), Finality: api.Ordered}
+	got := l.Node(0).Attest(l.ctx, "ada", revoked)
+	if got.Finality != api.Attested || got.Proof == nil || got.Seq != accepted.Seq || string(got.Result) != string(accepted.Result) {
+		t.Errorf("got %+v, want %+v with a proof", got, accepted)
+	}
+
+	action, err := ada.Sign(l.ctx, "agora.vote", object{"roundId": "missing", "choice": "yes"})
+	l.must(err)
+	text, err := action.Encode()
+	l.must(err)
+	_, err = l.Node(0).Submit(l.ctx, text)
+	l.refused(err, machine.CodeNotFound, "")
+	_, err = l.Node(0).Prove(l.ctx, "ada", api.Wanted{Action: action.ID})
+	l.must(err)
+	revoked.ActionID = action.ID
+	if got := l.Node(0).Attest(l.ctx, "ada", revoked); got.Finality != api.Ordered || got.Proof != nil {
+		t.Errorf("a refused action is attested as a success: %+v", got)
+	}
+}
+
 // prove submits a proposal and checks the proof of its answer in every way.
 func (l *lab) prove(epoch uint64) {
 	l.Helper()

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/canon"
@@ -247,11 +248,14 @@ func (g *Gate) look(ctx context.Context, p *pending) error {
 			return err
 		}
 	}
-	ended, objections, err := p.protocol.advance(ctx)
-	if err != nil || !ended {
+	end, err := p.protocol.advance(ctx)
+	if err != nil || end == nil {
 		return err
 	}
-	index, err := g.findEnd(ctx, p)
+	index, found := g.searchEnd(ctx, p, end)
+	if !found {
+		index, err = g.streamEnd(ctx, p)
+	}
 	if err != nil {
 		return err
 	}
@@ -267,7 +271,7 @@ func (g *Gate) look(ctx context.Context, p *pending) error {
 	if approved, outcome, err = g.confirm(ctx, p, event, approved, outcome); err != nil {
 		return err
 	}
-	p.Approved, p.Outcome, p.Objections, p.Proof = approved, outcome, objections, proven
+	p.Approved, p.Outcome, p.Objections, p.Proof = approved, outcome, end.objections, proven
 	return nil
 }
 
@@ -289,8 +293,23 @@ func (d *Decision) opposed(requester string) bool {
 	return slices.ContainsFunc(d.Objections, func(o Objection) bool { return o.Kind != "silent" && o.By != requester })
 }
 
-// findEnd asks for the index of the event that ended a round or a proposal.
-func (g *Gate) findEnd(ctx context.Context, p *pending) (uint64, error) {
+// searchEnd has the node search for the event that ended a decision, which no stream shows once it is archived.
+func (g *Gate) searchEnd(ctx context.Context, p *pending, end *ending) (index uint64, found bool) {
+	if end.event == "" {
+		return 0, false
+	}
+	offered, err := g.cfg.Client.Prove(ctx, api.Wanted{Type: end.event, Subject: p.Subject, SinceMS: end.at})
+	var event client.Record
+	if err != nil || json.Unmarshal(offered.Leaf.Text, &event) != nil {
+		return 0, false
+	}
+	_, outcome := p.protocol.judge(event.Type, event.Data)
+	return offered.Leaf.Index, outcome != ""
+}
+
+// streamEnd finds that event in the stream. Early releases cannot search, and a search by time can find
+// an earlier event of the same type.
+func (g *Gate) streamEnd(ctx context.Context, p *pending) (uint64, error) {
 	defer g.beginScan(ctx)()
 	for event, err := range g.cfg.Client.EventsOf(ctx, p.Subject, p.since) {
 		if _, outcome := p.protocol.judge(event.Type, event.Data); err != nil || outcome != "" {

@@ -67,13 +67,15 @@ func TestALyingNodeGetsNoRejectedCallMade(t *testing.T) {
 	round, ended := l.propose(t.Context(), tool("write", `{}`))
 	c.vote(t, round, "ada:yes ben:yes")
 	earlier := (<-ended).want(t, "").decision.Proof
+	earlierProof := func(string) string { return `{"result":` + string(earlier.Encode()) + `}` }
 
 	for name, lie := range map[string]struct {
 		at     string
 		change func(string) string
 	}{
-		"a doctored proof": {"node.proof", strings.NewReplacer(`"rejected"`, `"approved"`, `"yesWeight":0`, `"yesWeight":3`).Replace},
-		"another proof":    {"node.proof", func(string) string { return `{"result":` + string(earlier.Encode()) + `}` }},
+		"a doctored proof":     {`{"leaf"`, strings.NewReplacer(`"rejected"`, `"approved"`, `"yesWeight":0`, `"yesWeight":3`).Replace},
+		"another proof":        {`{"leaf"`, earlierProof},
+		"another round's leaf": {"since_ms", earlierProof},
 		"another round's approval": {"subject=", func(string) string {
 			return fmt.Sprintf("data: %s\n\n", earlier.Leaf.Text)
 		}},
@@ -83,6 +85,9 @@ func TestALyingNodeGetsNoRejectedCallMade(t *testing.T) {
 		l := c.gate(t, twoOfThree, tamper(func(req *http.Request, body string) func(string) string {
 			if strings.Contains(req.URL.RawQuery+body, lie.at) && asked.Add(1) == 1 {
 				return lie.change
+			}
+			if lie.at == "subject=" && strings.Contains(body, "since_ms") { // as a node that cannot search
+				return func(string) string { return `{"error":{"code":-32602,"message":"no","data":{"code":"malformed"}}}` }
 			}
 			return nil
 		}).option()).connect(nil)

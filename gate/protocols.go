@@ -16,8 +16,8 @@ import (
 
 // protocol is one round or proposal, as its proposer deals with it.
 type protocol interface {
-	// advance reads how it stands, and does what is the proposer's to do.
-	advance(ctx context.Context) (ended bool, objections []Objection, err error)
+	// advance reads how it stands, and does what is the proposer's to do. It returns nil until it has ended.
+	advance(ctx context.Context) (*ending, error)
 	// judge reads one of its events. The outcome is empty unless the event ends it.
 	judge(event string, data json.RawMessage) (approved bool, outcome string)
 	// recount checks that those who count have approved it, where its last event does not say so.
@@ -27,6 +27,13 @@ type protocol interface {
 	// withdraw spares the others a decision that nobody waits for, if the protocol
 	// has a way. Otherwise it ends with its timeout.
 	withdraw(ctx context.Context)
+}
+
+// ending is what a node says about a decision that has ended.
+type ending struct {
+	event      string // the type of the last event; empty if its time is not known
+	at         machine.Stamp
+	objections []Objection
 }
 
 // protocolOf is what the action with this id opens, and its subject.
@@ -57,18 +64,18 @@ func (r agoraRound) requirement() string {
 	return fmt.Sprintf("%d approvers must vote yes, and neither the gate nor a grant without authority counts", r.rule.Approvals)
 }
 
-func (r agoraRound) advance(ctx context.Context) (bool, []Objection, error) {
+func (r agoraRound) advance(ctx context.Context) (*ending, error) {
 	v, err := client.Query(ctx, r.client, agora.QueryGet, agora.GetParams{RoundID: r.id})
 	if err != nil {
-		return false, nil, err
+		return nil, err
 	}
 	if v.Resolution != nil {
-		return true, r.objections(v), nil
+		return &ending{"agora.resolved", machine.Stamp(v.Resolution.ResolvedAt), r.objections(v)}, nil
 	}
 	if v.Proposal.Approvals == 0 {
 		err = r.steer(ctx, v)
 	}
-	return false, nil, err
+	return nil, err
 }
 
 // steer ends a round with a quorum once the votes that count have decided it.
@@ -171,8 +178,12 @@ func (p acpProposal) requirement() string {
 	return fmt.Sprintf("%d participants with authority in %s must respond, and a human decides for them only after a tie or with `override: true`", p.rule.Quorum, p.rule.Domain)
 }
 
-func (p acpProposal) advance(ctx context.Context) (ended bool, objections []Objection, err error) {
+func (p acpProposal) advance(ctx context.Context) (*ending, error) {
 	v, err := client.Query(ctx, p.client, acp.QueryGet, acp.GetParams{ProposalID: p.id})
+	if err != nil || v.Status != acp.Resolved && v.Status != acp.Expired {
+		return nil, err
+	}
+	var objections []Objection
 	for _, r := range v.Responses {
 		if r.ResponseType == acp.Challenge {
 			o := Objection{By: r.ParticipantID, Kind: "challenge"}
@@ -187,7 +198,10 @@ func (p acpProposal) advance(ctx context.Context) (ended bool, objections []Obje
 			objections = append(objections, Objection{d.Actor, "reject", v.ResolutionNote})
 		}
 	}
-	return v.Status == acp.Resolved || v.Status == acp.Expired, objections, err
+	if v.Resolution == nil {
+		return &ending{objections: objections}, nil
+	}
+	return &ending{"acp.decided", v.Resolution.DecidedAt.Stamp(), objections}, nil
 }
 
 func (acpProposal) withdraw(context.Context) {}
@@ -222,11 +236,12 @@ func (deliberaticRound) requirement() string {
 
 const answerAllow = `"` + string(policy.Allow) + `"`
 
-func (r deliberaticRound) advance(ctx context.Context) (ended bool, objections []Objection, err error) {
+func (r deliberaticRound) advance(ctx context.Context) (*ending, error) {
 	v, err := client.Query(ctx, r.client, deliberatic.QueryGet, deliberatic.RoundParams{Round: r.id})
 	if err != nil || v.Verdict == nil {
-		return false, nil, err
+		return nil, err
 	}
+	var objections []Objection
 	allows, denies := map[string]bool{}, map[string]bool{} // by position
 	for _, a := range v.Arguments {
 		allows[a.ID] = string(a.Answer) == answerAllow
@@ -249,7 +264,7 @@ func (r deliberaticRound) advance(ctx context.Context) (ended bool, objections [
 	if v.Verdict.Reviewer != "" && !allows[v.Verdict.Winner] {
 		objections = append(objections, Objection{By: v.Verdict.Reviewer, Kind: "reject"})
 	}
-	return true, objections, nil
+	return &ending{deliberatic.DecidedEvent, v.Verdict.DecidedAt, objections}, nil
 }
 
 func (deliberaticRound) withdraw(context.Context) {}

@@ -91,10 +91,10 @@ const protocolStanding = "standing"
 // standingUse is the event that records the use for one call, by its hash.
 type standingUse struct{ call string }
 
-func (standingUse) advance(context.Context) (bool, []Objection, error) { return true, nil, nil }
-func (standingUse) recount(context.Context, history) (bool, error)     { return false, nil }
-func (standingUse) requirement() string                                { return "it must cover this call" }
-func (standingUse) withdraw(context.Context)                           {}
+func (standingUse) advance(context.Context) (*ending, error)       { return &ending{}, nil }
+func (standingUse) recount(context.Context, history) (bool, error) { return false, nil }
+func (standingUse) requirement() string                            { return "it must cover this call" }
+func (standingUse) withdraw(context.Context)                       {}
 
 func (u standingUse) judge(event string, data json.RawMessage) (bool, string) {
 	a := approval.Read(event, data)

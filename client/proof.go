@@ -157,8 +157,7 @@ func (c *Client) loadTrust(ctx context.Context, t *trust) error {
 
 // checkAnswer verifies the proof of an answer. It returns the proof that it has verified, which
 // is another one if the voters have changed. The answer is nil if the proof shows none.
-func (c *Client) checkAnswer(ctx context.Context, from *route, t *trust, action string,
-	p *proof.Proof) (*fsm.Kept, *proof.Proof, error) {
+func (c *Client) checkAnswer(ctx context.Context, from *route, t *trust, p *proof.Proof) (*fsm.Kept, *proof.Proof, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if err := c.loadTrust(ctx, t); err != nil {
@@ -166,10 +165,13 @@ func (c *Client) checkAnswer(ctx context.Context, from *route, t *trust, action 
 	}
 	got, err := t.check(p)
 	// A response has no links. They lead to signers that the client does not know, or show a conflict.
+	// The node is asked for the leaf, because an erasure may have removed the response by now.
 	if code := CodeOf(err); code == attest.CodeUntrusted || code == pbft.CodeBadCertificate {
-		if p, err = c.prove(ctx, from.followUp(), api.Wanted{Action: action}); err != nil {
+		answer := p.Answer
+		if p, err = c.prove(ctx, from.followUp(), api.Wanted{Leaf: &p.Leaf.Index}); err != nil {
 			return nil, nil, err
 		}
+		p.Answer = answer
 		got, err = t.check(p)
 	}
 	if err != nil {

@@ -213,3 +213,24 @@ func TestAResponseGetsItsProofAlthoughAnErasureHasRemovedIt(t *testing.T) {
 		t.Errorf("another result is proven by %s", p.Answer.Text)
 	}
 }
+
+// After a change of voters, a new client needs a second request for the links of a response's proof.
+func TestAClientGetsTheLinksOfAResponseThatIsErasedMeanwhile(t *testing.T) {
+	l := newLabOf(t, 2, quick, nil)
+	l.operate(string(membership.KindRemove), membership.Remove{Node: l.Node(1).ID()})
+	l.urls = l.urls[:1]
+	action, err := l.as("ada", l.urls...).Sign(l.ctx, "acp.submit", object{"type": "observation", "domain": "ops.storage", "payload": object{}})
+	l.must(err)
+	late := l.lying(func(method string, honest rpcReply) rpcReply {
+		if method == "acp.submit" {
+			l.operate("membership.erase", archive.Subject{Kind: "acp", ID: action.ID})
+			l.await("the erasure", func() bool { return l.retention().Erasures[0].Complete })
+		}
+		return honest
+	})
+	answer, err := l.proven(late).Submit(l.ctx, action)
+	l.must(err)
+	if got, err := l.trust().Check(answer.Proof); err != nil || got.Epoch != 2 || got.Answer == nil {
+		t.Errorf("the proof shows %+v: %v", got, err)
+	}
+}

@@ -109,7 +109,7 @@ def test_a_frozen_node_is_passed_over_and_an_absent_one_is_named(cluster):
         Client(address, patience=3600).node.status()
 
 
-def test_events_and_proofs_continue_through_a_lost_leader_and_a_change_of_voters(four):
+def test_events_and_proofs_continue_through_a_lost_leader_and_a_change_of_voters(four, proxy):
     client = four.client()
     leader = next(node for node in four.nodes if Client(node, client.identity).node.status()["role"] == "leader")
     reader = Client([leader, *four.nodes], client.identity)
@@ -127,6 +127,16 @@ def test_events_and_proofs_continue_through_a_lost_leader_and_a_change_of_voters
     verified = reader.prove(events[1].index)
     assert (verified.epoch, len(verified.signers), verified.event["data"]) == (2, 2, events[1].data)
     assert Verifier(client.membership.genesis()["genesis"]).verify(propose(client, "r3").proof).epoch == 2
+
+    asked = []
+
+    def note(method, params, forward):
+        asked.extend(params if method == "node.proof" else ())
+        return forward()
+
+    newcomer = Client(proxy(next(node for node in four.nodes if node != leader), note), client.identity)
+    assert propose(newcomer, "r4").proof["links"]
+    assert asked == ["leaf"], "an erasure can remove the response before the client asks for the links"
 
 
 def test_events_beyond_the_log_are_refused(cluster):

@@ -194,7 +194,7 @@ export class Session {
     const response = result as { result: T; seq: number; stamp_ms: number; proof?: Proof };
     if (!verifier) return { result: response.result, actionId: id, seq: response.seq, stampMs: response.stamp_ms, proof: response.proof };
     if (!response.proof) throw new ProofError("unproven", "the node reports success without a proof", askAnother);
-    const { answer, proof } = await this.#verifyAnswer(verifier, target, id, response.proof);
+    const { answer, proof } = await this.#verifyAnswer(verifier, target, response.proof);
     const kept = await write.own(answer);
     if (kept.code) throw anotherResponse();
     return answerOf(id, kept, proof);
@@ -207,7 +207,7 @@ export class Session {
     const offered = (error as { data?: { proof?: Proof } | null }).data?.proof;
     try {
       const given = offered ?? (await this.#post<Proof>(target, "node.proof", { action: id }));
-      const { answer, proof } = verifier ? await this.#verifyAnswer(verifier, target, id, given) : { answer: JSON.parse(given.answer?.text ?? "") as Kept, proof: given };
+      const { answer, proof } = verifier ? await this.#verifyAnswer(verifier, target, given) : { answer: JSON.parse(given.answer?.text ?? "") as Kept, proof: given };
       const kept = await write.own(answer);
       return kept.code ? write.final(kept, told) : answerOf(id, kept, proof);
     } catch (cause) {
@@ -216,15 +216,18 @@ export class Session {
     }
   }
 
-  async #verifyAnswer(verifier: Verifier, target: Target, action: string, proof: unknown): Promise<Verified> {
+  async #verifyAnswer(verifier: Verifier, target: Target, proof: unknown): Promise<Verified> {
     try {
       return await verifier.verify(proof);
     } catch (error) {
       if (!(error instanceof ProofError) || !["untrusted", "bad_certificate"].includes(error.code)) throw error;
       // A response has no links, which lead to new voters or show a conflict.
-      return verifier.verify(await this.#post(target, "node.proof", { action }).catch((cause: unknown) => {
+      // The node is asked for the leaf, because an erasure may have removed the response by now.
+      const { leaf, answer } = proof as Partial<Proof>;
+      const linked = await this.#post<Proof>(target, "node.proof", { leaf: leaf?.index }).catch((cause: unknown) => {
         throw cause instanceof RefusedError ? error : cause;
-      }));
+      });
+      return verifier.verify({ ...linked, answer });
     }
   }
 

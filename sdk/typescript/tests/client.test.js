@@ -100,6 +100,14 @@ test("events and proofs continue through a lost leader and a change of voters", 
   assert.deepEqual([last.subject, epoch, signers.length, event.data], ["program/r2", 2, 2, last.data]);
   const fresh = await Verifier.create((await client.membership.genesis()).genesis);
   assert.equal((await fresh.verify((await propose(client, "r3")).proof)).epoch, 2);
+
+  const asked = [];
+  const noting = await proxy(t, { nodes: cluster.nodes.toSpliced(leader, 1) }, (method, params, forward) => {
+    if (method === "node.proof") asked.push(...Object.keys(params));
+    return forward();
+  });
+  assert.equal((await propose(via(cluster, noting), "r4")).proof.links.length, 1);
+  assert.deepEqual(asked, ["leaf"], "an erasure can remove the response before the client asks for the links");
 });
 
 test("an agent votes, responds and argues", async (t) => {

@@ -232,7 +232,7 @@ class Session:
                 return Answer(result["result"], action_id, result["seq"], result["stamp_ms"], result.get("proof"))
             if "proof" not in result or result["proof"] is None:
                 raise ProofError("unproven", "the node reports success without a proof", ASK_ANOTHER)
-            proven = await self._verify_answer(verifier, node, limit, action_id, result["proof"])
+            proven = await self._verify_answer(verifier, node, limit, result["proof"])
             if (kept := write.own(proven.answer)).get("code"):
                 raise another_response()
             return Answer(kept.get("result"), action_id, kept["seq"], kept["stamp"], proven.proof)
@@ -247,7 +247,7 @@ class Session:
             with reading("the proof"):
                 proof = offered or await self._post(node, "node.proof", {"action": action_id}, limit)
                 if verifier:
-                    proven = await self._verify_answer(verifier, node, limit, action_id, proof)
+                    proven = await self._verify_answer(verifier, node, limit, proof)
                     kept, proof = write.own(proven.answer), proven.proof
                 else:
                     kept = write.own(json.loads(proof["answer"]["text"]))
@@ -257,14 +257,17 @@ class Session:
             raise told from None
         return write.final(kept, told) if kept.get("code") else Answer(kept.get("result"), action_id, kept["seq"], kept["stamp"], proof)
 
-    async def _verify_answer(self, verifier: Verifier, node: str, limit: float, action_id: str, proof: Json) -> Verified:
+    async def _verify_answer(self, verifier: Verifier, node: str, limit: float, proof: Json) -> Verified:
         try:
             return verifier.verify(proof)
         except ProofError as error:
             if error.code not in ("untrusted", "bad_certificate"):
                 raise
-            with suppress(RefusedError):  # a response has no links, which lead to new voters or show a conflict
-                return verifier.verify(await self._post(node, "node.proof", {"action": action_id}, limit))
+            # A response has no links, which lead to new voters or show a conflict.
+            # The node is asked for the leaf, because an erasure may have removed the response by now.
+            with suppress(RefusedError):
+                linked = await self._post(node, "node.proof", {"leaf": proof["leaf"]["index"]}, limit)
+                return verifier.verify({**linked, "answer": proof.get("answer")})
             raise
 
     async def prove(self, wanted: Json) -> Verified:

@@ -53,7 +53,7 @@ func (s *submission) kept(ctx context.Context, t *trust, got response) (kept *fs
 		}
 	}
 	if t != nil {
-		kept, p, err = s.c.checkAnswer(ctx, got.from, t, p)
+		kept, p, err = s.c.checkAnswer(ctx, got.from, t, s.action.ID, p)
 	} else if p.Answer != nil && json.Unmarshal([]byte(p.Answer.Text), &kept) != nil {
 		kept = nil
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/knownvoters"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -157,7 +158,8 @@ func (c *Client) loadTrust(ctx context.Context, t *trust) error {
 
 // checkAnswer verifies the proof of an answer. It returns the proof that it has verified, which
 // is another one if the voters have changed. The answer is nil if the proof shows none.
-func (c *Client) checkAnswer(ctx context.Context, from *route, t *trust, p *proof.Proof) (*fsm.Kept, *proof.Proof, error) {
+func (c *Client) checkAnswer(ctx context.Context, from *route, t *trust, action string,
+	p *proof.Proof) (*fsm.Kept, *proof.Proof, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if err := c.loadTrust(ctx, t); err != nil {
@@ -165,19 +167,31 @@ func (c *Client) checkAnswer(ctx context.Context, from *route, t *trust, p *proo
 	}
 	got, err := t.check(p)
 	// A response has no links. They lead to signers that the client does not know, or show a conflict.
-	// The node is asked for the leaf, because an erasure may have removed the response by now.
 	if code := CodeOf(err); code == attest.CodeUntrusted || code == pbft.CodeBadCertificate {
-		answer := p.Answer
-		if p, err = c.prove(ctx, from.followUp(), api.Wanted{Leaf: &p.Leaf.Index}); err != nil {
+		if p, err = c.withLinks(ctx, from, action, p); err != nil {
 			return nil, nil, err
 		}
-		p.Answer = answer
 		got, err = t.check(p)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
 	return got.Answer, p, nil
+}
+
+// withLinks gets the proof of an answer again. If an erasure has removed the answer meanwhile, it gets that
+// of its entry. Only the node that named the entry is asked for it, because others would wait for a false one.
+func (c *Client) withLinks(ctx context.Context, from *route, action string, offered *proof.Proof) (*proof.Proof, error) {
+	p, err := c.prove(ctx, from.followUp(), api.Wanted{Action: action})
+	if CodeOf(err) != machine.CodeNotFound {
+		return p, err
+	}
+	p, failed := c.prove(ctx, &route{at: from.at, once: true}, api.Wanted{Leaf: &offered.Leaf.Index})
+	if failed != nil {
+		return nil, err
+	}
+	p.Answer = offered.Answer
+	return p, nil
 }
 
 func sameJSON(a, b json.RawMessage) bool {

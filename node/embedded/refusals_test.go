@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/deliberd/deliberd/api"
@@ -191,5 +192,32 @@ func TestEveryFieldOfAProvenResponseIsVerified(t *testing.T) {
 		if _, unknown := client.UnknownOutcome(err); client.CodeOf(err) != client.CodeUnproven || !unknown || answer.Seq != 0 {
 			t.Errorf("another %s: %+v, %v", name, answer, err)
 		}
+	}
+}
+
+// Honest nodes wait for a leaf that they do not have yet, so a false one must not reach them.
+func TestAFalseLeafInAResponseHoldsUpNoHonestNode(t *testing.T) {
+	l := newLabOf(t, 1, quick, nil)
+	var asked atomic.Int64
+	liar := l.lying(func(method string, honest rpcReply) rpcReply {
+		switch method {
+		case "acp.submit":
+			var a api.Answer
+			l.check(json.Unmarshal(honest.Result, &a))
+			leaf := &a.Proof.Leaf
+			epoch := strings.LastIndex(leaf.Note, " ") + 12 // within the signature line's base64
+			leaf.Index, leaf.Note = 1<<40, leaf.Note[:epoch]+"B"+leaf.Note[epoch+1:]
+			honest.Result = canon.MustMarshal(a)
+		case "node.proof":
+			if asked.Add(1) == 1 { // for the response, and then for its leaf
+				return refusedAs(machine.CodeNotFound)
+			}
+			return refusedAs(api.CodeNotReady)
+		}
+		return honest
+	})
+	_, err := l.proven(liar, l.urls[0]).Do(l.ctx, "acp.submit", observation(0))
+	if l.must(err); asked.Load() != 2 {
+		t.Errorf("the lying node was asked for %d proofs, want 2", asked.Load())
 	}
 }

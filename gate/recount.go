@@ -13,8 +13,10 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/service/approvers"
+	"github.com/deliberd/deliberd/machine"
 )
 
 // A decision that was opened below state-machine version 3 does not say who approved it. The gate
@@ -25,6 +27,20 @@ type history struct {
 	client *client.Client
 	since  uint64
 	end    *fsm.Record
+}
+
+// checkWhole refuses with archived if streams no longer show all events. A recount that falls short proves nothing then.
+func (h history) checkWhole(ctx context.Context) error {
+	for listed, err := range h.client.Events(ctx, h.since, false) {
+		if listed.Type == fsm.ArchivedRecord {
+			return machine.Refuse(archive.CodeArchived, "call again after the rule's timeout, which asks the approvers anew",
+				"the answers to %s are archived, and cannot be counted", h.end.Subject)
+		}
+		if err != nil || listed.Index >= h.end.Index {
+			return err
+		}
+	}
+	return ctx.Err()
 }
 
 // proven decodes the events of one type before the end, each verified and none twice.

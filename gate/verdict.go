@@ -21,7 +21,11 @@ func (g *Gate) confirm(ctx context.Context, p *pending, end *fsm.Record, carried
 	short := outcome + ", which is not enough: "
 	if record == nil && !demandsRecord(p.rule) {
 		defer g.beginScan(ctx)()
-		approved, err := p.protocol.recount(ctx, history{g.cfg.Client, p.since, end})
+		past := history{g.cfg.Client, p.since, end}
+		approved, err := p.protocol.recount(ctx, past)
+		if !approved && err == nil {
+			err = past.checkWhole(ctx)
+		}
 		if !approved {
 			outcome = short + p.protocol.requirement()
 		}

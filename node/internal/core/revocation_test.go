@@ -362,11 +362,11 @@ func TestAProofWaitsForTheEntryThatHasTheAnswerNow(t *testing.T) {
 		s.apply(action)
 		waits.do = cancel
 	}
-	if err := s.n.attestation.awaitAnswer(waits, "op", id); !errors.Is(err, context.Canceled) {
+	if err := s.n.attestation.awaitAnswer(waits, "op", id, nil); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v while the answer's entry is not attested", err)
 	}
 	s.attest(2)
-	s.Must(s.n.attestation.awaitAnswer(s.Ctx, "op", id))
+	s.Must(s.n.attestation.awaitAnswer(s.Ctx, "op", id, nil))
 }
 
 func TestNoRevocableEventIsFoundForAProof(t *testing.T) {

@@ -114,12 +114,21 @@ func (l *lab) killLeader() {
 	l.findDoors()
 }
 
+// noteResets tells the checkers of resets, which may revoke ordered writes. A starved cluster has them without a fault.
+func (l *lab) noteResets() {
+	status, err := l.Node(0).Status(l.ctx)
+	l.must(err)
+	sample := history.Sample{Node: "n1", At: l.recorder.Now(), Epoch: status.Epoch, Generation: status.Generation}
+	l.recorder.With(func(h *history.History) { h.Samples = append(h.Samples, sample) })
+}
+
 // judge ends the run. No checker may find anything, and those named must have had something to check.
 func (l *lab) judge(checkers ...string) {
 	l.stop()
 	l.must(l.clients.Collect(l.ctx))
 	_, _, err := l.Agree(l.ctx)
 	l.must(err)
+	l.noteResets()
 	for _, v := range check.All(l.recorder.History()) {
 		if l.Logf("%+v", v); v.Violations > 0 || v.Checked == 0 && slices.Contains(checkers, v.Checker) {
 			l.Errorf("%s fails", v.Checker)

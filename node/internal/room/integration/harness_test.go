@@ -25,7 +25,8 @@ import (
 	"github.com/deliberd/deliberd/node/internal/room"
 )
 
-const patience = 90 * time.Second
+// patience covers a room's whole planning, which takes minutes under the race detector on a busy machine.
+const patience = 4 * time.Minute
 
 // site is a cluster that people use over HTTP, at one node.
 type site struct {

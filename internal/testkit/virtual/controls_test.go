@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -122,6 +123,37 @@ func removeUnsigned(r *run) {
 	do(r.voters[2], string(membership.KindApprove), approval)
 	PowerCut{Whom: []int{3, 4}, For: Forever}.strike(r)
 	do(r.voters[3], string(membership.KindApprove), approval)
+}
+
+// The checkers cannot read a voter that has stopped, so they must have read all that it told its agent.
+func TestAVoterMayStopAfterAResponseThatNoOtherCouldGiveYet(t *testing.T) {
+	stopTheFirst := sabotage(func(r *run) {
+		for range time.Minute / step {
+			open := slices.Clone(r.checks.waits.open)
+			r.pass(step)
+			for _, o := range open {
+				if o.answer.Load() > attestedByOthers(r, o.via) {
+					Restart{Whom: o.via.index, For: second}.strike(r)
+					return
+				}
+			}
+		}
+		t.Error("no voter has responded before the others had attested the entry")
+	})
+	plan := planOf(4, nil, Episode{Pause: second / 2, Faults: []Timed{{0, stopTheFirst}}})
+	plan.Latency = 40 * ms
+	play(t, plan, "")
+}
+
+// attestedByOthers is the last entry that any voter but v has attested.
+func attestedByOthers(r *run, v *voter) (last uint64) {
+	for _, other := range r.voters {
+		if other != v {
+			_, final := other.running.Load().Parts().Path.Positions()
+			last = max(last, final)
+		}
+	}
+	return last
 }
 
 func TestOnlyHonestFaultsExplainALongerDeadline(t *testing.T) {

@@ -109,15 +109,18 @@ func (r *run) violated(p Promise, format string, args ...any) {
 }
 
 // await lets time pass in steps, and checks after each, until done is true or a promise is broken.
-// It reports false if the limit comes first.
+// It reports false if the limit comes first. It always ends with a check, because a fault may
+// stop a voter next, and the checkers read only voters that run.
 func (r *run) await(limit, step time.Duration, done func() bool) bool {
-	for end := time.Now().Add(limit); time.Now().Before(end); time.Sleep(step) {
+	for end := time.Now().Add(limit); ; time.Sleep(step) {
 		synctest.Wait()
 		if r.checks.all(); r.first.Load() != nil || done() {
 			return true
 		}
+		if !time.Now().Before(end) {
+			return false
+		}
 	}
-	return false
 }
 
 func (r *run) pass(d time.Duration) { r.await(d, step, func() bool { return false }) }

@@ -19,6 +19,9 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 	if n == nil || !l.spend(stepWork+s.size()) {
 		return either(s)
 	}
+	if list, ok := n.Cmd.(*syntax.BinaryCmd); ok && inBackground(n) && isAndOr(list) {
+		return either(l.backgroundList(*list, at, s))
+	}
 	first := len(l.parts)
 	at, s = l.redirections(n, at, s)
 	out := l.compound(n.Cmd, at.receiving(l.parts[first:]), s)
@@ -29,15 +32,25 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 		out.failed = out.failed.or(s)
 	}
 	switch {
-	case n.Background || n.Coprocess || n.Disown:
-		if _, isList := n.Cmd.(*syntax.BinaryCmd); isList { // zsh puts only the last pipeline in the background
-			return either(s.or(out.any()))
-		}
+	case inBackground(n):
 		return either(s)
 	case n.Negated: // zsh does not negate the failure of a redirection
 		return either(out.any())
 	}
 	return out
+}
+
+func inBackground(n *syntax.Stmt) bool { return n.Background || n.Coprocess || n.Disown }
+
+func isAndOr(n *syntax.BinaryCmd) bool { return n.Op == syntax.AndStmt || n.Op == syntax.OrStmt }
+
+// backgroundList follows a list such as `a && b &`. bash puts all of it in the background, so its state stays
+// as it was. zsh puts only the last pipeline there, and continues in the state that the others have left.
+func (l *line) backgroundList(list syntax.BinaryCmd, at frame, s state) state {
+	last := *list.Y
+	last.Background = true
+	list.Y = &last
+	return s.or(l.compound(&list, at, s).any())
 }
 
 func (l *line) compound(command syntax.Command, at frame, s state) outcome {

@@ -130,6 +130,25 @@ func TestOnlyWhatDependsOnTheUnknownIsOpaque(t *testing.T) {
 	})
 }
 
+// bash runs all of a list that ends with & in a subshell, and zsh only its last pipeline.
+func TestALineContinuesFromWhereTheLastPipelineOfABackgroundListStarts(t *testing.T) {
+	expectParts(t, map[string]string{
+		`cd sub && a & b`:                    "cd sub; a @W/sub; b @W,W/sub",
+		`cd sub && exit & b`:                 "cd sub; exit @W/sub; b @W,W/sub",
+		`cd sub && a && exit & b`:            "cd sub; a @W/sub; exit @W/sub; b @W,W/sub",
+		`cd sub && a | exit & b`:             "cd sub; a @W/sub; |exit @W/sub; b @W,W/sub",
+		`{ cd sub || exit; a; } || exit & b`: "cd sub; exit; a @W/sub; exit @W/sub; b @W,W/sub",
+		`cd sub && { cd .. || exit; } & b`:   "cd sub; cd .. @W/sub; exit @W/sub; b @W,W/sub",
+		`x=1; { x=2; a; } && x=1 & b $x`:     "a; ?b '$x'",
+		`a || exit & b`:                      "a; exit; b",
+		`exit && a & b`:                      "exit; a; b",
+		`a && cd sub & b`:                    "a; cd sub; b",
+		`{ cd sub || exit; } | a & b`:        "cd sub; exit; |a; b",
+		`a | cd sub & b`:                     "a; |cd sub; b",
+		`{ cd sub && a; } & b`:               "cd sub; a @W/sub; b",
+	})
+}
+
 // bash 3.2 pairs the quotes and parentheses of a here-document within a substitution.
 func TestAMessageIsTextUnlessAnOldBashRunsSomeOfIt(t *testing.T) {
 	for body, safe := range map[string]bool{

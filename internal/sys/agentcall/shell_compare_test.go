@@ -111,10 +111,23 @@ func TestPartsAreWhatRealShellsRun(t *testing.T) {
 	if testmode.Extended() {
 		lines = 20_000
 	}
+	compareLines(t, lines, (*generator).line)
+}
+
+func TestPartsFollowTheControlFlowOfRealShells(t *testing.T) {
+	lines := testmode.Size(40, 1000)
+	if testmode.Extended() {
+		lines = 6000
+	}
+	compareLines(t, lines, (*generator).flowLine)
+}
+
+// compareLines checks that the parts of generated lines explain all that each shell runs and writes for them.
+func compareLines(t *testing.T, lines int, generate func(*generator) string) {
 	inEachShell(t, func(t *testing.T, shell []string, s scratch, g *generator) {
 		compared := 0
 		for range lines {
-			text := g.line()
+			text := generate(g)
 			parts := shellParts(text, s.work)
 			commands, files := s.run(t, shell, text)
 			for _, c := range commands {

@@ -141,3 +141,41 @@ func (g *generator) line() string {
 		return start + g.list(g.IntN(3))
 	}
 }
+
+// flowLine has simple words, and many statements that change the shell's state or leave it.
+// [generator.line] seldom puts enough of those together to show which state a shell continues in.
+func (g *generator) flowLine() string {
+	g.tags = 0
+	return "x=a; " + g.flowList(g.IntN(2)) + g.pick("; ", " & ") + g.tagged("ok") + g.pick("", " $x")
+}
+
+func (g *generator) flowList(depth int) string {
+	return g.some(4, func() string {
+		return g.flowStatement(depth) + g.pick("; ", " && ", " && ", " || ", " | ", " & ", " & ")
+	}) + g.flowStatement(depth)
+}
+
+func (g *generator) flowStatement(depth int) string {
+	list := func() string { return g.flowList(depth - 1) }
+	switch g.IntN(8 + 5*min(depth, 1)) {
+	case 0, 1:
+		return g.pick("cd sub", "cd missing", "cd deep", "cd ~/sub", "cd")
+	case 2:
+		return g.pick("x=a", "x=b", "export STEER=a", "export STEER=b")
+	case 3, 4:
+		return g.pick("exit", "exit", "exit 1", "break", "continue", "return", "! exit", "time exit",
+			"command exit", "builtin exit", "exit <missing", "exec "+g.tagged("ok"))
+	case 8:
+		return "{ " + list() + "\n}"
+	case 9:
+		return "for y in 1 2; do " + list() + "\ndone"
+	case 10:
+		name := strings.ReplaceAll(g.tagged("f"), " ", "")
+		return "{ " + name + "() { " + list() + "\n}\n" + name + "\n}"
+	case 11:
+		return "eval " + Quote(list())
+	case 12:
+		return "if " + list() + "\nthen " + list() + "\nfi"
+	}
+	return g.tagged(g.pick("ok", "no")) + g.pick("", " $x")
+}

@@ -33,6 +33,7 @@ type line struct {
 	work      int
 	exhausted bool
 	jumps     []state                       // at each break, continue and return
+	abandoned []state                       // see [line.mayAbandon]
 	locals    []string                      // the names after each local
 	functions []*function                   // all that were declared
 	plain     map[*syntax.CallExpr][]string // see [plainDirs]
@@ -58,6 +59,7 @@ type frame struct {
 	posix      bool     // the shell may be dash
 	fed        bool     // the shell reads the script from standard input
 	inFunction bool     // local is allowed
+	inEval     bool     // this shell's eval runs it
 	message    bool     // the command is git or gh, whose long arguments are prose
 	pathsFrom  []string // replaces the directories in which the command's words are resolved
 	depth      int
@@ -171,6 +173,9 @@ func readAlike(file *syntax.File, at frame) bool {
 		switch n := node.(type) {
 		case *syntax.Comment: // the parser continues the command on the next line, and shells do not
 			alike = alike && !strings.HasSuffix(n.Text, "\\\n")
+		case *syntax.FuncDecl: // the parser takes all of `f() { a; } && b` for the body, and shells do not
+			_, isList := n.Body.Cmd.(*syntax.BinaryCmd)
+			alike = alike && !isList
 		case *syntax.SglQuoted: // dash has no $'…', so it ends the quote at \'
 			alike = alike && !(at.posix && strings.Contains(n.Value, "'"))
 		}
@@ -190,7 +195,7 @@ func (l *line) script(text value, at frame, s state) outcome {
 
 func (l *line) file(file *syntax.File, sure bool, at frame, s state) outcome {
 	s.unsure = s.unsure || !sure
-	out := l.list(file.Stmts, at, s)
+	out := l.topLevel(file.Stmts, at, s)
 	if !sure {
 		l.doubt(at.text, at)
 	}

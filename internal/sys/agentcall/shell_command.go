@@ -64,14 +64,18 @@ func (l *line) expanded(n *syntax.CallExpr, words []value, at frame, s state) ou
 	}
 	at.pathsFrom, at.message = l.plain[n], false
 	name, inner := words[0].text, l.prefixed(n.Assigns, words[0].text, at, s)
+	abandoned := len(l.abandoned)
 	var out outcome
 	if f := s.functions[name]; f != nil && words[0].is == exact {
 		out = either(l.invoke(f, words, at, inner))
 	} else if out = l.command(words, at, inner); !listed(shellBuiltins, name) && !out.ok.unsure && name != "printf" {
+		l.unwind(abandoned, func(state) state { return s })
 		return either(s)
 	}
 	if len(n.Assigns) > 0 { // whether they outlast a function or a builtin depends on the shell
-		return outcome{out.ok.after(n.Assigns, s), out.failed.after(n.Assigns, s)}
+		leave := func(end state) state { return end.after(n.Assigns, s) }
+		l.unwind(abandoned, leave)
+		return outcome{leave(out.ok), leave(out.failed)}
 	}
 	return out
 }
@@ -103,6 +107,9 @@ func (l *line) command(words []value, at frame, s state) outcome {
 		return either(s.confused())
 	case name == "exec" && len(args) == 0 && (at.input != nil || at.file != nil || at.piped):
 		s = s.confused() // later commands read that input
+	}
+	if tooManyArguments(name, args) {
+		l.mayAbandon(s)
 	}
 	l.program(words, at, s)
 	return l.builtin(name, args, at, s)
@@ -137,7 +144,7 @@ func (l *line) builtin(name string, args []value, at frame, s state) outcome {
 			l.parts[len(l.parts)-1].about.runs = true
 			later := s.atExit(at.text)
 			later.lost, at.wrapped, at.pathsFrom = true, true, nil
-			l.script(args[0], at, later)
+			l.apart(func() { l.script(args[0], at, later) })
 			s.unsure = s.unsure || len(args) > 2 || args[1].text != "EXIT"
 		}
 	}
@@ -269,6 +276,7 @@ func (l *line) program(words []value, at frame, s state) {
 		return
 	}
 	if own := len(l.parts); l.add(words, at, s) {
-		l.unwrap(own, words, at, s)
+		at.inEval = false
+		l.apart(func() { l.unwrap(own, words, at, s) })
 	}
 }

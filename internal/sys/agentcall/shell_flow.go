@@ -19,6 +19,9 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 	if n == nil || !l.spend(stepWork+s.size()) {
 		return either(s)
 	}
+	if at.inEval && !literalAssignment.MatchString(at.source(n)) {
+		l.mayAbandon(s)
+	}
 	if list, ok := n.Cmd.(*syntax.BinaryCmd); ok && inBackground(n) && isAndOr(list) {
 		return either(l.backgroundList(*list, at, s))
 	}
@@ -67,7 +70,7 @@ func (l *line) compound(command syntax.Command, at frame, s state) outcome {
 	case *syntax.Block:
 		return l.list(n.Stmts, at, s)
 	case *syntax.Subshell:
-		l.list(n.Stmts, at, s)
+		l.subshell(n.Stmts, at, s)
 		return either(s)
 	case *syntax.TimeClause:
 		return either(s.or(l.statement(n.Stmt, at, s).any()))
@@ -89,8 +92,8 @@ func (l *line) compound(command syntax.Command, at frame, s state) outcome {
 	case *syntax.TestClause:
 		return either(l.condition(n, at, s))
 	case *syntax.ArithmCmd:
-		s.unsure = s.unsure || at.posix // dash reads two subshells
-		return either(l.arithmetic(n.X, at, s))
+		s.unsure = s.unsure || at.posix               // dash reads two subshells
+		return either(s.or(l.arithmetic(n.X, at, s))) // after an error, nothing is assigned
 	}
 	return either(l.unfollowed(command, at, s))
 }
@@ -153,8 +156,11 @@ func (l *line) cases(n *syntax.CaseClause, at frame, s state) state {
 }
 
 // landed joins a state with those from which the line has jumped since it had made some jumps.
-func (l *line) landed(s state, jumps int) state {
-	for _, from := range l.jumps[jumps:] {
+func (l *line) landed(s state, jumps int) state { return l.orAny(s, l.jumps[jumps:]) }
+
+// orAny joins a state with some others.
+func (l *line) orAny(s state, others []state) state {
+	for _, from := range others {
 		if l.spend(stepWork + s.size()) {
 			s = s.or(from)
 		}
@@ -177,10 +183,11 @@ func (l *line) repeat(s state, body func(state) state) state {
 
 func (l *line) loop(n *syntax.ForClause, at frame, s state) state {
 	if counted, ok := n.Loop.(*syntax.CStyleLoop); ok {
-		return l.repeat(l.arithmetic(counted.Init, at, s), func(s state) state {
+		end := l.repeat(l.arithmetic(counted.Init, at, s), func(s state) state {
 			tested, jumps := l.arithmetic(counted.Cond, at, s), len(l.jumps)
 			return tested.or(l.arithmetic(counted.Post, at, l.landed(l.list(n.Do, at, tested).any(), jumps)))
 		})
+		return s.or(end) // after an error at the start, nothing is assigned
 	}
 	over, ok := n.Loop.(*syntax.WordIter)
 	if !ok || n.Select || over.Name == nil || !over.InPos.IsValid() {
@@ -248,17 +255,24 @@ func (l *line) invoke(f *function, words []value, at frame, s state) state {
 		return s.confused()
 	}
 	f.called, at.text, at.inFunction = true, f.text, true
-	jumps, locals := len(l.jumps), len(l.locals)
+	jumps, abandoned, locals := len(l.jumps), len(l.abandoned), len(l.locals)
 	end := l.landed(l.statement(f.body, at, s.withArguments(words[1:])).any(), jumps)
-	if local := l.locals[locals:]; len(local) > 0 {
-		end = end.without(func(name string) bool { return slices.Contains(local, name) })
-		end.environment = possibleSettings(end.environment, s.environment)
+	leave := func(end state) state { return end.returned(s, l.locals[locals:]) }
+	l.unwind(abandoned, leave)
+	return leave(end)
+}
+
+// returned is the state after a function has ended, without its local variables and its arguments.
+func (s state) returned(caller state, local []string) state {
+	if len(local) > 0 {
+		s = s.without(func(name string) bool { return slices.Contains(local, name) })
+		s.environment = possibleSettings(s.environment, caller.environment)
 	}
-	end = end.without(isPositional)
-	if outer, known := s.arguments(); known && !end.unsure {
-		end = end.withArguments(outer)
+	s = s.without(isPositional)
+	if outer, known := caller.arguments(); known && !s.unsure {
+		s = s.withArguments(outer)
 	}
-	return end
+	return s
 }
 
 // uncalled adds the commands of the functions that the line does not call by name.

@@ -146,35 +146,41 @@ func (g *generator) line() string {
 // [generator.line] seldom puts enough of those together to show which state a shell continues in.
 func (g *generator) flowLine() string {
 	g.tags = 0
-	return "x=a; " + g.flowList(g.IntN(2)) + g.pick("; ", " & ") + g.tagged("ok") + g.pick("", " $x")
+	return "x=a; " + g.flowList(g.IntN(2)) + g.pick("; ", " & ", "\n") + g.tagged("ok") + g.pick("", " $x")
 }
 
 func (g *generator) flowList(depth int) string {
 	return g.some(4, func() string {
-		return g.flowStatement(depth) + g.pick("; ", " && ", " && ", " || ", " | ", " & ", " & ")
+		return g.flowStatement(depth) + g.pick("; ", "; ", "\n", " && ", " && ", " || ", " | ", " & ", " & ")
 	}) + g.flowStatement(depth)
 }
 
 func (g *generator) flowStatement(depth int) string {
 	list := func() string { return g.flowList(depth - 1) }
-	switch g.IntN(8 + 5*min(depth, 1)) {
+	switch g.IntN(9 + 7*min(depth, 1)) {
 	case 0, 1:
 		return g.pick("cd sub", "cd missing", "cd deep", "cd ~/sub", "cd")
 	case 2:
-		return g.pick("x=a", "x=b", "export STEER=a", "export STEER=b")
+		return g.pick("x=a", "x=b", "export STEER=a", "export STEER=b", "local x=a")
 	case 3, 4:
 		return g.pick("exit", "exit", "exit 1", "break", "continue", "return", "! exit", "time exit",
 			"command exit", "builtin exit", "exit <missing", "exec "+g.tagged("ok"))
-	case 8:
-		return "{ " + list() + "\n}"
+	case 5: // errors after which a shell may abandon commands
+		return g.pick(": $((1/0))", ": $((08))", ": ${x:08}", "y=$((x=1, 1/0))", "((x=1/0))", ": *.none", "shift 1 2")
 	case 9:
-		return "for y in 1 2; do " + list() + "\ndone"
+		return "{ " + list() + "\n}"
 	case 10:
-		name := strings.ReplaceAll(g.tagged("f"), " ", "")
-		return "{ " + name + "() { " + list() + "\n}\n" + name + "\n}"
+		return "( " + list() + "\n)"
 	case 11:
-		return "eval " + Quote(list())
+		return "for y in 1 2; do " + list() + "\ndone"
 	case 12:
+		name := strings.ReplaceAll(g.tagged("f"), " ", "")
+		return "{ " + name + "() { " + list() + "\n}\n" + g.pick("", "x=a ", "STEER=b ") + name + "\n}"
+	case 13:
+		return "eval " + Quote(list())
+	case 14:
+		return "echo " + Quote(list()) + " | bash"
+	case 15:
 		return "if " + list() + "\nthen " + list() + "\nfi"
 	}
 	return g.tagged(g.pick("ok", "no")) + g.pick("", " $x")

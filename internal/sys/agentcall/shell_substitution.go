@@ -22,7 +22,7 @@ func (l *line) prepare(node syntax.Node, at frame, s state) state {
 			if !l.endsAlike(n, at) {
 				s = l.unfollowed(n, inner, s)
 			} else if _, isText := quotedText(n, at); !isText || s.redefined() {
-				l.list(n.Stmts, inner, s)
+				l.subshell(n.Stmts, inner, s)
 			}
 			return false
 		case *syntax.ProcSubst:
@@ -34,15 +34,20 @@ func (l *line) prepare(node syntax.Node, at frame, s state) state {
 			if n.Op == syntax.CmdOut {
 				reader = inner.reading(nil)
 			}
-			l.list(n.Stmts, reader, s)
+			l.subshell(n.Stmts, reader, s)
 			return false
 		case *syntax.ArithmExp:
+			l.mayAbandon(s)
 			s = l.arithmetic(n.X, inner, s)
+			l.mayAbandon(s) // it may have assigned a variable before its error
 			return false
 		case *syntax.ParamExp:
 			if evaluates(n, at) {
 				s = l.unfollowed(n, inner, s.forgetful())
 				return false
+			}
+			if n.Index != nil || n.Slice != nil { // these are arithmetic too
+				l.mayAbandon(s)
 			}
 		case *syntax.Assign:
 			if n.Index != nil || n.Array != nil && strings.Contains(at.source(n), "[") {

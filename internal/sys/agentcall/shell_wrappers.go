@@ -247,7 +247,7 @@ func (l *line) inSameShell(words []value, at frame, s state) outcome {
 	}
 	var out outcome
 	if s.unsure = s.unsure || o.strange || name == "eval" && len(o.given) > 0; name == "eval" {
-		out = l.script(joined(o.rest), at, s)
+		out = l.evaluated(joined(o.rest), at, s)
 	} else { // in zsh, command runs a program even if there is such a builtin
 		out = l.command(o.rest, at, s).or(either(s))
 	}

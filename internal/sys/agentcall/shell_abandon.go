@@ -1,0 +1,82 @@
+package agentcall
+
+import (
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+)
+
+// After some errors a shell abandons the commands that follow, and yet continues further on: bash with
+// the script's next line, and zsh after the eval that it is in. The abandoned commands have had no
+// effect there, so the state at each possible error is one of those in which the shell continues.
+
+// countingBuiltins make bash abandon the line if they get more than one argument.
+const countingBuiltins = `exit return break continue shift history suspend`
+
+// literalAssignment matches a statement that has no error in any shell.
+var literalAssignment = lazyregexp.New(`^[A-Za-z_]\w*=[\w./:,@+-]*;?$`)
+
+// mayAbandon records a state in which an error can abandon the commands that follow.
+func (l *line) mayAbandon(s state) { l.abandoned = append(l.abandoned, s) }
+
+// tooManyArguments reports whether bash may abandon the line because of a builtin's arguments.
+func tooManyArguments(name string, args []value) bool {
+	splits := func(v value) bool { return v.splits && v.is != number }
+	return listed(countingBuiltins, name) && (len(args) > 1 || slices.ContainsFunc(args, splits))
+}
+
+// unwind applies the end of a scope to the states that were recorded within it, from the first on.
+func (l *line) unwind(first int, leave func(state) state) {
+	for i, s := range l.abandoned[first:] {
+		if l.spend(stepWork + s.size()) {
+			l.abandoned[first+i] = leave(s)
+		}
+	}
+}
+
+// apart follows commands whose errors abandon nothing around them, such as those of another process.
+func (l *line) apart(follow func()) {
+	first := len(l.abandoned)
+	follow()
+	l.abandoned = l.abandoned[:first]
+}
+
+// subshell follows statements that run in a copy of the shell.
+func (l *line) subshell(stmts []*syntax.Stmt, at frame, s state) {
+	l.apart(func() { l.list(stmts, at, s) })
+}
+
+// topLevel follows the statements of a script. Each line also starts in the states in which the one
+// before it may have been abandoned.
+func (l *line) topLevel(stmts []*syntax.Stmt, at frame, s state) outcome {
+	out, first := either(s), len(l.abandoned)
+	for i, stmt := range stmts {
+		s = out.any()
+		if i > 0 && !onOneLine(stmts[i-1], stmt, at) {
+			s, first = l.orAny(s, l.abandoned[first:]), len(l.abandoned)
+		}
+		out = l.statement(stmt, at, s)
+	}
+	return out
+}
+
+// onOneLine reports whether a shell reads a statement together with the one before it.
+func onOneLine(before, next *syntax.Stmt, at frame) bool {
+	between := strings.TrimSuffix(at.after(before), at.text[min(int(next.Pos().Offset()), len(at.text)):])
+	return before.Semicolon.IsValid() && !strings.Contains(strings.ReplaceAll(between, "\\\n", ""), "\n")
+}
+
+// evaluated follows the script of eval. In zsh, an error in any statement makes it fail there, as a glob
+// without a match does. It fails before its first statement if zsh refuses the syntax of a later one.
+func (l *line) evaluated(text value, at frame, s state) outcome {
+	first := len(l.abandoned)
+	at.inEval = true
+	out := l.script(text, at, s)
+	if errors := l.abandoned[first:]; len(errors) > 0 {
+		out.failed = l.orAny(out.failed.or(s), errors)
+	}
+	return out
+}

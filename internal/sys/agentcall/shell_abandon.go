@@ -37,16 +37,13 @@ func (l *line) unwind(first int, leave func(state) state) {
 	}
 }
 
-// apart follows commands whose errors abandon nothing around them, such as those of another process.
-func (l *line) apart(follow func()) {
-	first := len(l.abandoned)
-	follow()
-	l.abandoned = l.abandoned[:first]
-}
+// contain drops the states from the first on, because their errors abandon nothing around them, as in another process.
+func (l *line) contain(first int) { l.abandoned = l.abandoned[:first] }
 
 // subshell follows statements that run in a copy of the shell.
 func (l *line) subshell(stmts []*syntax.Stmt, at frame, s state) {
-	l.apart(func() { l.list(stmts, at, s) })
+	defer l.contain(len(l.abandoned))
+	l.list(stmts, at, s)
 }
 
 // topLevel follows the statements of a script. Each line also starts in the states in which the one
@@ -65,8 +62,12 @@ func (l *line) topLevel(stmts []*syntax.Stmt, at frame, s state) outcome {
 
 // onOneLine reports whether a shell reads a statement together with the one before it.
 func onOneLine(before, next *syntax.Stmt, at frame) bool {
-	between := strings.TrimSuffix(at.after(before), at.text[min(int(next.Pos().Offset()), len(at.text)):])
-	return before.Semicolon.IsValid() && !strings.Contains(strings.ReplaceAll(between, "\\\n", ""), "\n")
+	if !before.Semicolon.IsValid() {
+		return false
+	}
+	end := min(int(next.Pos().Offset()), len(at.text))
+	between := at.text[min(int(before.Semicolon.Offset()), end):end]
+	return !strings.Contains(strings.ReplaceAll(between, "\\\n", ""), "\n")
 }
 
 // evaluated follows the script of eval. In zsh, an error in any statement makes it fail there, as a glob

@@ -29,6 +29,49 @@ func TestTheNextLineAlsoStartsWhereBashMayAbandonOne(t *testing.T) {
 	})
 }
 
+func TestTheStatesOfAnAbandonedLineAreThoseOfTheShellItself(t *testing.T) {
+	expectParts(t, map[string]string{
+		"x=1; y=$((1/0)); a <<E; x=2\nE\nb $x": "a; ?b '$x'",
+		"x=1; y=$((1/0)); a <<E\nE\nx=2\nb $x": "a; b 2",
+		"x=1; x=2 y=$((1/0)) a; x=2\nb $x":     "?x=2 y=$((1/0)) a; ?b '$x'",
+		"A=1 B=$((1/0)) a\nb":                  "?A=1 B=$((1/0)) a; b",
+		"x=1; y=$((x=2)) a; b $x":              "?y=$((x=2)) a; ?y=$((x=2)) b '$x'",
+		"{ cd sub; y=$((1/0)); } &\nb":         "cd sub; b",
+		"{ cd sub; y=$((1/0)); } | a\nb":       "cd sub; |a; b",
+	})
+}
+
+func TestOnlyAnExpansionThatCanFailAbandonsALine(t *testing.T) {
+	for expansion, fails := range map[string]bool{
+		`$((5*60))`: false, `$((SECONDS+60))`: false, `$(($SECONDS-n))`: false, `$((n/60))`: false, `$((n%two))`: false,
+		`$((-(n)+$two))`: false, `$((2**3))`: false, `$((07))`: false, `$((n/=2))`: false, `$((octal=1))`: false,
+		`${PIPESTATUS[0]}`: false, `${a[@]}`: false, `${a[*]}`: false, `${a:0:7}`: false, `${a:1}`: false,
+		`$((1/n))`: true, `$((1%0))`: true, `$((n/=0))`: true, `$((n%=zero))`: true, `$((1/(1-1)))`: true, `$((2**n))`: true,
+		`$((1/18446744073709551616))`: true, `$((-(08)))`: true, `$((octal+1))`: true, `$((n=1/0))`: true,
+		`$((two=0, 1/two))`: true, `$((n-$n))`: true, `$((1+$!))`: true, `${a:1:08}`: true, `${a:@}`: true,
+	} {
+		text := "n=$?; zero=0; two=2; octal=08; x=1; y=" + expansion + "; x=2\nb $x"
+		if parts := shellParts(text, t.TempDir()); len(parts) != 1 || parts[0].Opaque != fails {
+			t.Errorf("%q has the parts %s", text, summary(parts, "/W"))
+		}
+	}
+}
+
+func TestOrdinaryScriptsWithNumbersAreFollowed(t *testing.T) {
+	for _, text := range []string{
+		"a | b\nrc=${PIPESTATUS[0]}\nif [ $rc -ne 0 ]; then c; fi",
+		"end=$((SECONDS+60))\nwhile [ $SECONDS -lt $end ]; do a && break; sleep 1; done",
+		"start=$SECONDS\na\nelapsed=$((SECONDS-start))\necho \"$((elapsed/60)) min\"",
+		"n=$((1+1)); log() { echo \"$1\"; }\nlog a",
+		"for ((i=0; i<3; i++)); do a && break; done; [ $i -eq 3 ]",
+		"((n=0)); ((n++)); a",
+	} {
+		if parts := shellParts(text, t.TempDir()); opaque(parts) {
+			t.Errorf("%q has the parts %s", text, summary(parts, "/W"))
+		}
+	}
+}
+
 func TestEvalMayFailBeforeAnyOfItsStatements(t *testing.T) {
 	expectParts(t, map[string]string{
 		`x=1; eval 'x=2; : *.none; x=1'; b $x`: "+eval 'x=2; : *.none; x=1'; >: '*.none'; ?b '$x'",
@@ -36,6 +79,7 @@ func TestEvalMayFailBeforeAnyOfItsStatements(t *testing.T) {
 		`x=1; eval 'y=~a; x=2'; b $x`:          "eval 'y=~a; x=2'; ?b '$x'",
 		`x=1; eval 'x=2; y=a'; b $x`:           "eval 'x=2; y=a'; b 2",
 		`x=1; eval 'x=2; a' && b $x`:           "+eval 'x=2; a'; >a; b 2",
+		`x=1; eval 'x=2 y=~a x=1'; b $x`:       "eval 'x=2 y=~a x=1'; ?b '$x'",
 		`x=1; eval 'x=2' && b $x`:              "eval x=2; b 2",
 		`eval 'cd sub || exit'; b`:             "+eval 'cd sub || exit'; >cd sub; >exit; b @W,W/sub",
 		"eval \"bash -c 'x=1\nb \\$x'\"":       "+eval 'bash -c '\\''x=1\nb $x'\\'''; +>bash -c 'x=1\nb $x'; >b 1",
@@ -47,6 +91,7 @@ func TestArithmeticThatFailsAssignsNothing(t *testing.T) {
 	expectParts(t, map[string]string{
 		`x=a; ((x=1/0)); sleep $x`:                     "?sleep '$x'",
 		`x=a; for ((x=1/0; ; )); do b; done; sleep $x`: "b; ?sleep '$x'",
+		`x=1; a && x=08; sleep $x`:                     "a; ?sleep '$x'",
 		`x=1; ((x=x+1)); sleep $x`:                     "sleep '$x'",
 	})
 }

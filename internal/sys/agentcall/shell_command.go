@@ -63,8 +63,8 @@ func (l *line) expanded(n *syntax.CallExpr, words []value, at frame, s state) ou
 		words[0].is = max(words[0].is, produced)
 	}
 	at.pathsFrom, at.message = l.plain[n], false
-	name, inner := words[0].text, l.prefixed(n.Assigns, words[0].text, at, s)
 	abandoned := len(l.abandoned)
+	name, inner := words[0].text, l.prefixed(n.Assigns, words[0].text, at, s)
 	var out outcome
 	if f := s.functions[name]; f != nil && words[0].is == exact {
 		out = either(l.invoke(f, words, at, inner))
@@ -144,7 +144,8 @@ func (l *line) builtin(name string, args []value, at frame, s state) outcome {
 			l.parts[len(l.parts)-1].about.runs = true
 			later := s.atExit(at.text)
 			later.lost, at.wrapped, at.pathsFrom = true, true, nil
-			l.apart(func() { l.script(args[0], at, later) })
+			defer l.contain(len(l.abandoned))
+			l.script(args[0], at, later)
 			s.unsure = s.unsure || len(args) > 2 || args[1].text != "EXIT"
 		}
 	}
@@ -277,6 +278,7 @@ func (l *line) program(words []value, at frame, s state) {
 	}
 	if own := len(l.parts); l.add(words, at, s) {
 		at.inEval = false
-		l.apart(func() { l.unwrap(own, words, at, s) })
+		defer l.contain(len(l.abandoned))
+		l.unwrap(own, words, at, s)
 	}
 }

@@ -4,7 +4,15 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
+
+// badOctal matches the digits that are no number to bash, which reads them as octal after a zero.
+var badOctal = lazyregexp.New(`^0\d*[89]\d*$`)
+
+// smallNumber matches a number above zero that cannot overflow.
+var smallNumber = lazyregexp.New(`^[1-9]\d{0,17}$`)
 
 // arithmetic follows an expression. The shells evaluate the text of a variable in it, which can run
 // commands, so every operand must be known to be a number.
@@ -47,12 +55,62 @@ func onlyNumbers(x syntax.ArithmExpr, s state, assigned *[]string) bool {
 		}
 		return (n.Op == syntax.Assgn || onlyNumbers(n.X, s, assigned)) && onlyNumbers(n.Y, s, assigned)
 	case *syntax.Word:
-		if p, ok := n.Parts[0].(*syntax.ParamExp); ok && len(n.Parts) == 1 && isBare(p) {
-			return s.lookup(p.Param.Value).numeric()
-		}
-		return isDigits(n.Lit()) || syntax.ValidName(n.Lit()) && s.lookup(n.Lit()).numeric()
+		return arithmeticValue(n, s).numeric()
 	}
 	return false
+}
+
+// mayFail reports whether a shell may stop with an error while it evaluates an expression.
+// The state must hold both before and after the expression's own assignments.
+func mayFail(x syntax.ArithmExpr, s state) bool {
+	switch n := x.(type) {
+	case nil:
+		return false
+	case *syntax.ParenArithm:
+		return mayFail(n.X, s)
+	case *syntax.UnaryArithm:
+		return mayFail(n.X, s)
+	case *syntax.BinaryArithm:
+		if listed("/ % /= %=", n.Op.String()) || n.Op == syntax.Pow {
+			right, ok := n.Y.(*syntax.Word)
+			if !ok || !smallNumber.MatchString(arithmeticValue(right, s).text) {
+				return true
+			}
+		}
+		return n.Op != syntax.Assgn && mayFail(n.X, s) || mayFail(n.Y, s)
+	case *syntax.Word:
+		v := arithmeticValue(n, s)
+		// The text of $NAME becomes part of the expression, which an empty or negative number can break.
+		pasted := v.is != exact && n.Lit() == "" && !listed("$? $# $$ $RANDOM $SECONDS", v.text)
+		return !v.numeric() || pasted || badOctal.MatchString(v.text)
+	}
+	return true
+}
+
+// arithmeticValue is the value of a word in an expression.
+func arithmeticValue(word *syntax.Word, s state) value {
+	if p, ok := word.Parts[0].(*syntax.ParamExp); ok && len(word.Parts) == 1 && isBare(p) {
+		return s.lookup(p.Param.Value)
+	} else if syntax.ValidName(word.Lit()) {
+		return s.lookup(word.Lit())
+	}
+	return value{text: word.Lit()}
+}
+
+// boundsMayFail reports whether an expansion's index or slice may have an error.
+func boundsMayFail(p *syntax.ParamExp, s state) bool {
+	word, ok := p.Index.(*syntax.Word)
+	all := ok && (word.Lit() == "@" || word.Lit() == "*")
+	return !all && mayFail(p.Index, s) || p.Slice != nil && (mayFail(p.Slice.Offset, s) || mayFail(p.Slice.Length, s))
+}
+
+// calculation follows an expression whose error only makes its own command fail, perhaps before it has assigned.
+func (l *line) calculation(x syntax.ArithmExpr, at frame, s state) state {
+	after := l.arithmetic(x, at, s)
+	if during := s.or(after); mayFail(x, during) {
+		return during
+	}
+	return after
 }
 
 // condition adds a part for each test within [[ and ]], as if it stood alone.

@@ -25,7 +25,7 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 	if list, ok := n.Cmd.(*syntax.BinaryCmd); ok && inBackground(n) && isAndOr(list) {
 		return either(l.backgroundList(*list, at, s))
 	}
-	first := len(l.parts)
+	first, abandoned := len(l.parts), len(l.abandoned)
 	at, s = l.redirections(n, at, s)
 	out := l.compound(n.Cmd, at.receiving(l.parts[first:]), s)
 	if _, simple := n.Cmd.(*syntax.CallExpr); simple {
@@ -36,6 +36,7 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 	}
 	switch {
 	case inBackground(n):
+		l.contain(abandoned)
 		return either(s)
 	case n.Negated: // zsh does not negate the failure of a redirection
 		return either(out.any())
@@ -92,8 +93,8 @@ func (l *line) compound(command syntax.Command, at frame, s state) outcome {
 	case *syntax.TestClause:
 		return either(l.condition(n, at, s))
 	case *syntax.ArithmCmd:
-		s.unsure = s.unsure || at.posix               // dash reads two subshells
-		return either(s.or(l.arithmetic(n.X, at, s))) // after an error, nothing is assigned
+		s.unsure = s.unsure || at.posix // dash reads two subshells
+		return either(l.calculation(n.X, at, s))
 	}
 	return either(l.unfollowed(command, at, s))
 }
@@ -113,7 +114,7 @@ func (l *line) unfollowed(node syntax.Node, at frame, s state) state {
 }
 
 func (l *line) binary(n *syntax.BinaryCmd, at frame, s state) outcome {
-	first := len(l.parts)
+	first, abandoned := len(l.parts), len(l.abandoned)
 	x := l.statement(n.X, at, s)
 	switch n.Op {
 	case syntax.AndStmt:
@@ -123,6 +124,7 @@ func (l *line) binary(n *syntax.BinaryCmd, at frame, s state) outcome {
 		y := l.statement(n.Y, at, x.failed)
 		return outcome{y.ok.or(x.ok), y.failed}
 	}
+	l.contain(abandoned)
 	at = at.reading(l.printed(n.X, l.parts[first:], at, s)).receiving(l.parts[first:])
 	at.inputs = printedLast(l.parts[first:])
 	return either(s.or(l.statement(n.Y, at, s).any())) // zsh runs the last command itself, and bash does not
@@ -183,11 +185,10 @@ func (l *line) repeat(s state, body func(state) state) state {
 
 func (l *line) loop(n *syntax.ForClause, at frame, s state) state {
 	if counted, ok := n.Loop.(*syntax.CStyleLoop); ok {
-		end := l.repeat(l.arithmetic(counted.Init, at, s), func(s state) state {
-			tested, jumps := l.arithmetic(counted.Cond, at, s), len(l.jumps)
-			return tested.or(l.arithmetic(counted.Post, at, l.landed(l.list(n.Do, at, tested).any(), jumps)))
+		return l.repeat(l.calculation(counted.Init, at, s), func(s state) state {
+			tested, jumps := l.calculation(counted.Cond, at, s), len(l.jumps)
+			return tested.or(l.calculation(counted.Post, at, l.landed(l.list(n.Do, at, tested).any(), jumps)))
 		})
-		return s.or(end) // after an error at the start, nothing is assigned
 	}
 	over, ok := n.Loop.(*syntax.WordIter)
 	if !ok || n.Select || over.Name == nil || !over.InPos.IsValid() {

@@ -166,7 +166,8 @@ func (g *generator) flowStatement(depth int) string {
 		return g.pick("exit", "exit", "exit 1", "break", "continue", "return", "! exit", "time exit",
 			"command exit", "builtin exit", "exit <missing", "exec "+g.tagged("ok"))
 	case 5: // errors after which a shell may abandon commands
-		return g.pick(": $((1/0))", ": $((08))", ": ${x:08}", "y=$((x=1, 1/0))", "((x=1/0))", ": *.none", "shift 1 2")
+		return g.pick(": $((1/0))", ": $((08))", ": ${x:08}", "y=$((x=1, 1/0))", "((x=1/0))", ": *.none", "shift 1 2",
+			"x=b y=$((1/0)) "+g.tagged("ok"), "y=$((x=1)) "+g.tagged("ok"), ": $((1+$!))", ": $((2**-1))", "y=$((4/2))", ": ${x:0:1}")
 	case 9:
 		return "{ " + list() + "\n}"
 	case 10:

@@ -128,7 +128,7 @@ func commonVariables(a, b map[string]value) map[string]value {
 			common[name] = value{is: foreign}
 		case inA && inB && x == y:
 			common[name] = x
-		case x.numeric() && y.numeric():
+		case x.numeric() && y.numeric() && !badOctal.MatchString(x.text) && !badOctal.MatchString(y.text):
 			common[name] = value{is: number}
 		default:
 			common[name] = value{is: max(x.is, y.is, produced)}

@@ -37,16 +37,18 @@ func (l *line) prepare(node syntax.Node, at frame, s state) state {
 			l.subshell(n.Stmts, reader, s)
 			return false
 		case *syntax.ArithmExp:
-			l.mayAbandon(s)
+			before := s
 			s = l.arithmetic(n.X, inner, s)
-			l.mayAbandon(s) // it may have assigned a variable before its error
+			if during := before.or(s); mayFail(n.X, during) {
+				l.mayAbandon(during)
+			}
 			return false
 		case *syntax.ParamExp:
 			if evaluates(n, at) {
 				s = l.unfollowed(n, inner, s.forgetful())
 				return false
 			}
-			if n.Index != nil || n.Slice != nil { // these are arithmetic too
+			if boundsMayFail(n, s) {
 				l.mayAbandon(s)
 			}
 		case *syntax.Assign:

@@ -1,6 +1,7 @@
 package agentcall
 
 import (
+	"maps"
 	"os"
 	"slices"
 	"strconv"
@@ -120,7 +121,10 @@ func (l *line) assigned(a *syntax.Assign, at frame, s state) (v value) {
 
 // assignments follows a statement that has no command.
 func (l *line) assignments(all []*syntax.Assign, at frame, s state) state {
-	for _, a := range all {
+	for i, a := range all {
+		if at.inEval && i > 0 {
+			l.mayAbandon(s)
+		}
 		s = l.prepare(a, at, s)
 		s = l.assign(a.Name.Value, l.assigned(a, at, s), false, at, s)
 	}
@@ -130,7 +134,10 @@ func (l *line) assignments(all []*syntax.Assign, at frame, s state) state {
 // prefixed is the state of a command that has assignments before it.
 func (l *line) prefixed(all []*syntax.Assign, command string, at frame, s state) state {
 	for _, a := range all {
-		if s = l.prepare(a, at, s); a.Name.Value == "IFS" && command == "read" {
+		before := s.variables
+		s = l.prepare(a, at, s)
+		s.unsure = s.unsure || !maps.Equal(before, s.variables) // bash keeps what the expansion assigns, and zsh may not
+		if a.Name.Value == "IFS" && command == "read" {
 			continue
 		}
 		s = l.exportFor(a.Name.Value, l.assigned(a, at, s), at, s)

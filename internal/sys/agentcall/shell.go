@@ -33,7 +33,7 @@ type line struct {
 	work      int
 	exhausted bool
 	jumps     []state                       // at each break, continue and return
-	abandoned []state                       // see [line.mayAbandon]
+	abandoned []abandonment                 // at each possible error
 	locals    []string                      // the names after each local
 	functions []*function                   // all that were declared
 	plain     map[*syntax.CallExpr][]string // see [plainDirs]

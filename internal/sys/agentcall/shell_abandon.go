@@ -2,7 +2,6 @@ package agentcall
 
 import (
 	"slices"
-	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
 
@@ -16,11 +15,31 @@ import (
 // countingBuiltins make bash abandon the line if they get more than one argument.
 const countingBuiltins = `exit return break continue shift history suspend`
 
-// literalAssignment matches a statement that has no error in any shell.
-var literalAssignment = lazyregexp.New(`^[A-Za-z_]\w*=[\w./:,@+-]*;?$`)
+var (
+	literalAssignment = lazyregexp.New(`^([A-Za-z_]\w*)=[\w./:,@+-]*;?$`)
+	// sameLine matches the text from a statement's separator to the next statement, unless a line ends in it.
+	sameLine = lazyregexp.New(`^[;&|!]+([ \t]|\\\n)*$`)
+)
 
-// mayAbandon records a state in which an error can abandon the commands that follow.
-func (l *line) mayAbandon(s state) { l.abandoned = append(l.abandoned, s) }
+// abandonment is the state at a possible error.
+type abandonment struct {
+	state    state
+	onlyEval bool // it ends no more than the innermost eval
+}
+
+// mayAbandon records a state in which an error can make bash abandon the line.
+func (l *line) mayAbandon(s state) { l.abandoned = append(l.abandoned, abandonment{state: s}) }
+
+// mayFailEval records a state in which an error can make zsh abandon an eval.
+func (l *line) mayFailEval(s state) {
+	l.abandoned = append(l.abandoned, abandonment{state: s, onlyEval: true})
+}
+
+// alwaysSucceeds reports whether a statement only assigns a literal to a variable that the shell does not own.
+func alwaysSucceeds(statement string) bool {
+	match := literalAssignment.FindStringSubmatch(statement)
+	return match != nil && !listed(resultNames, match[1])
+}
 
 // tooManyArguments reports whether bash may abandon the line because of a builtin's arguments.
 func tooManyArguments(name string, args []value) bool {
@@ -30,9 +49,9 @@ func tooManyArguments(name string, args []value) bool {
 
 // unwind applies the end of a scope to the states that were recorded within it, from the first on.
 func (l *line) unwind(first int, leave func(state) state) {
-	for i, s := range l.abandoned[first:] {
-		if l.spend(stepWork + s.size()) {
-			l.abandoned[first+i] = leave(s)
+	for i, a := range l.abandoned[first:] {
+		if l.spend(stepWork + a.state.size()) {
+			l.abandoned[first+i].state = leave(a.state)
 		}
 	}
 }
@@ -53,7 +72,12 @@ func (l *line) topLevel(stmts []*syntax.Stmt, at frame, s state) outcome {
 	for i, stmt := range stmts {
 		s = out.any()
 		if i > 0 && !onOneLine(stmts[i-1], stmt, at) {
-			s, first = l.orAny(s, l.abandoned[first:]), len(l.abandoned)
+			for _, a := range l.abandoned[first:] {
+				if !a.onlyEval && l.spend(stepWork+s.size()) {
+					s = s.or(a.state)
+				}
+			}
+			first = len(l.abandoned)
 		}
 		out = l.statement(stmt, at, s)
 	}
@@ -66,8 +90,7 @@ func onOneLine(before, next *syntax.Stmt, at frame) bool {
 		return false
 	}
 	end := min(int(next.Pos().Offset()), len(at.text))
-	between := at.text[min(int(before.Semicolon.Offset()), end):end]
-	return !strings.Contains(strings.ReplaceAll(between, "\\\n", ""), "\n")
+	return sameLine.MatchString(at.text[min(int(before.Semicolon.Offset()), end):end])
 }
 
 // evaluated follows the script of eval. In zsh, an error in any statement makes it fail there, as a glob
@@ -76,8 +99,12 @@ func (l *line) evaluated(text value, at frame, s state) outcome {
 	first := len(l.abandoned)
 	at.inEval = true
 	out := l.script(text, at, s)
-	if errors := l.abandoned[first:]; len(errors) > 0 {
-		out.failed = l.orAny(out.failed.or(s), errors)
+	for _, a := range l.abandoned[first:] {
+		if l.spend(stepWork + a.state.size()) {
+			out.failed = out.failed.or(s).or(a.state)
+		}
 	}
+	outlasting := slices.DeleteFunc(l.abandoned[first:], func(a abandonment) bool { return a.onlyEval })
+	l.contain(first + len(outlasting))
 	return out
 }

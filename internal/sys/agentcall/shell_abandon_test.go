@@ -36,6 +36,10 @@ func TestTheStatesOfAnAbandonedLineAreThoseOfTheShellItself(t *testing.T) {
 		"x=1; x=2 y=$((1/0)) a; x=2\nb $x":     "?x=2 y=$((1/0)) a; ?b '$x'",
 		"A=1 B=$((1/0)) a\nb":                  "?A=1 B=$((1/0)) a; b",
 		"x=1; y=$((x=2)) a; b $x":              "?y=$((x=2)) a; ?y=$((x=2)) b '$x'",
+		"x=1; y=$((1/0)); x=2; # c \\\nb $x":   "?b '$x'",
+		"eval a; cd sub || exit\nb":            "+eval a; >a; cd sub; exit; b @W/sub",
+		"x=1; eval 'shift 1 2'; x=2\nb $x":     "+eval 'shift 1 2'; >shift 1 2; ?b '$x'",
+		"eval 'a; x=1\nb $x'":                  "+eval 'a; x=1\nb $x'; >a; >b 1",
 		"{ cd sub; y=$((1/0)); } &\nb":         "cd sub; b",
 		"{ cd sub; y=$((1/0)); } | a\nb":       "cd sub; |a; b",
 	})
@@ -48,7 +52,8 @@ func TestOnlyAnExpansionThatCanFailAbandonsALine(t *testing.T) {
 		`${PIPESTATUS[0]}`: false, `${a[@]}`: false, `${a[*]}`: false, `${a:0:7}`: false, `${a:1}`: false,
 		`$((1/n))`: true, `$((1%0))`: true, `$((n/=0))`: true, `$((n%=zero))`: true, `$((1/(1-1)))`: true, `$((2**n))`: true,
 		`$((1/18446744073709551616))`: true, `$((-(08)))`: true, `$((octal+1))`: true, `$((n=1/0))`: true,
-		`$((two=0, 1/two))`: true, `$((n-$n))`: true, `$((1+$!))`: true, `${a:1:08}`: true, `${a:@}`: true,
+		`$((two=0, 1/two))`: true, `$((1^^2))`: true, `${a:0:18446744073709551611}`: true, `${?^}`: true,
+		`$((n-$n))`: true, `$((1+$!))`: true, `${a:1:08}`: true, `${a:@}`: true,
 	} {
 		text := "n=$?; zero=0; two=2; octal=08; x=1; y=" + expansion + "; x=2\nb $x"
 		if parts := shellParts(text, t.TempDir()); len(parts) != 1 || parts[0].Opaque != fails {
@@ -64,6 +69,7 @@ func TestOrdinaryScriptsWithNumbersAreFollowed(t *testing.T) {
 		"start=$SECONDS\na\nelapsed=$((SECONDS-start))\necho \"$((elapsed/60)) min\"",
 		"n=$((1+1)); log() { echo \"$1\"; }\nlog a",
 		"for ((i=0; i<3; i++)); do a && break; done; [ $i -eq 3 ]",
+		"c=a; eval \"$c\"; rc=$?\nif [ $rc -ne 0 ]; then b; fi\nexit $rc",
 		"((n=0)); ((n++)); a",
 	} {
 		if parts := shellParts(text, t.TempDir()); opaque(parts) {
@@ -80,6 +86,7 @@ func TestEvalMayFailBeforeAnyOfItsStatements(t *testing.T) {
 		`x=1; eval 'x=2; y=a'; b $x`:           "eval 'x=2; y=a'; b 2",
 		`x=1; eval 'x=2; a' && b $x`:           "+eval 'x=2; a'; >a; b 2",
 		`x=1; eval 'x=2 y=~a x=1'; b $x`:       "eval 'x=2 y=~a x=1'; ?b '$x'",
+		`x=1; eval 'status=1; x=2'; b $x`:      "eval 'status=1; x=2'; ?b '$x'",
 		`x=1; eval 'x=2' && b $x`:              "eval x=2; b 2",
 		`eval 'cd sub || exit'; b`:             "+eval 'cd sub || exit'; >cd sub; >exit; b @W,W/sub",
 		"eval \"bash -c 'x=1\nb \\$x'\"":       "+eval 'bash -c '\\''x=1\nb $x'\\'''; +>bash -c 'x=1\nb $x'; >b 1",
@@ -94,6 +101,14 @@ func TestArithmeticThatFailsAssignsNothing(t *testing.T) {
 		`x=1; a && x=08; sleep $x`:                     "a; ?sleep '$x'",
 		`x=1; ((x=x+1)); sleep $x`:                     "sleep '$x'",
 	})
+}
+
+func TestANumberWithMoreTextIsNoNumber(t *testing.T) {
+	for _, text := range []string{`n=$?; n+='+a[$(b)]'; echo $((n))`, `n='a[$(b)]+'; n+=$?; echo $((n))`} {
+		if parts := shellParts(text, t.TempDir()); !opaque(parts) {
+			t.Errorf("%q has the parts %s", text, summary(parts, "/W"))
+		}
+	}
 }
 
 func TestAListThatTheParserTakesForAFunctionIsNotFollowed(t *testing.T) {

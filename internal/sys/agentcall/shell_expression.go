@@ -1,6 +1,7 @@
 package agentcall
 
 import (
+	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
@@ -10,6 +11,9 @@ import (
 
 // badOctal matches the digits that are no number to bash, which reads them as octal after a zero.
 var badOctal = lazyregexp.New(`^0\d*[89]\d*$`)
+
+// zshOperator matches the operators that bash does not have.
+var zshOperator = lazyregexp.New(`^(\^\^=?|&&=|\|\|=|\*\*=)$`)
 
 // smallNumber matches a number above zero that cannot overflow.
 var smallNumber = lazyregexp.New(`^[1-9]\d{0,17}$`)
@@ -71,6 +75,9 @@ func mayFail(x syntax.ArithmExpr, s state) bool {
 	case *syntax.UnaryArithm:
 		return mayFail(n.X, s)
 	case *syntax.BinaryArithm:
+		if zshOperator.MatchString(n.Op.String()) {
+			return true
+		}
 		if listed("/ % /= %=", n.Op.String()) || n.Op == syntax.Pow {
 			right, ok := n.Y.(*syntax.Word)
 			if !ok || !smallNumber.MatchString(arithmeticValue(right, s).text) {
@@ -97,11 +104,14 @@ func arithmeticValue(word *syntax.Word, s state) value {
 	return value{text: word.Lit()}
 }
 
-// boundsMayFail reports whether an expansion's index or slice may have an error.
-func boundsMayFail(p *syntax.ParamExp, s state) bool {
-	word, ok := p.Index.(*syntax.Word)
-	all := ok && (word.Lit() == "@" || word.Lit() == "*")
-	return !all && mayFail(p.Index, s) || p.Slice != nil && (mayFail(p.Slice.Offset, s) || mayFail(p.Slice.Length, s))
+// parameterMayFail reports whether bash may stop with an error at an expansion for which [evaluates] is false.
+func parameterMayFail(p *syntax.ParamExp) bool {
+	plain := func(x syntax.ArithmExpr, others string) bool {
+		word, ok := x.(*syntax.Word)
+		return x == nil || ok && (smallNumber.MatchString(word.Lit()) || slices.Contains(strings.Fields(others), word.Lit()))
+	}
+	return !plain(p.Index, "0 @ *") || p.Slice != nil && !(plain(p.Slice.Offset, "0") && plain(p.Slice.Length, "0")) ||
+		listed("? # $ ! -", p.Param.Value) && !isBare(p)
 }
 
 // calculation follows an expression whose error only makes its own command fail, perhaps before it has assigned.

@@ -19,8 +19,8 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 	if n == nil || !l.spend(stepWork+s.size()) {
 		return either(s)
 	}
-	if at.inEval && !literalAssignment.MatchString(at.source(n)) {
-		l.mayAbandon(s)
+	if at.inEval && !alwaysSucceeds(at.source(n)) {
+		l.mayFailEval(s)
 	}
 	if list, ok := n.Cmd.(*syntax.BinaryCmd); ok && inBackground(n) && isAndOr(list) {
 		return either(l.backgroundList(*list, at, s))
@@ -158,11 +158,8 @@ func (l *line) cases(n *syntax.CaseClause, at frame, s state) state {
 }
 
 // landed joins a state with those from which the line has jumped since it had made some jumps.
-func (l *line) landed(s state, jumps int) state { return l.orAny(s, l.jumps[jumps:]) }
-
-// orAny joins a state with some others.
-func (l *line) orAny(s state, others []state) state {
-	for _, from := range others {
+func (l *line) landed(s state, jumps int) state {
+	for _, from := range l.jumps[jumps:] {
 		if l.spend(stepWork + s.size()) {
 			s = s.or(from)
 		}

@@ -48,7 +48,7 @@ func (l *line) prepare(node syntax.Node, at frame, s state) state {
 				s = l.unfollowed(n, inner, s.forgetful())
 				return false
 			}
-			if boundsMayFail(n, s) {
+			if parameterMayFail(n) {
 				l.mayAbandon(s)
 			}
 		case *syntax.Assign:

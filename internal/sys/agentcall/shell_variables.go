@@ -112,6 +112,9 @@ func (l *line) assigned(a *syntax.Assign, at frame, s state) (v value) {
 	if a.Append {
 		before := s.lookup(a.Name.Value)
 		v = value{text: before.text + v.text, is: max(before.is, v.is)}
+		if v.is == number { // only one of its pieces need be
+			v.is = produced
+		}
 	}
 	if len(v.text) > maxLine {
 		return value{is: foreign}
@@ -123,7 +126,7 @@ func (l *line) assigned(a *syntax.Assign, at frame, s state) (v value) {
 func (l *line) assignments(all []*syntax.Assign, at frame, s state) state {
 	for i, a := range all {
 		if at.inEval && i > 0 {
-			l.mayAbandon(s)
+			l.mayFailEval(s)
 		}
 		s = l.prepare(a, at, s)
 		s = l.assign(a.Name.Value, l.assigned(a, at, s), false, at, s)

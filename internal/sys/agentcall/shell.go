@@ -59,7 +59,7 @@ type frame struct {
 	posix      bool     // the shell may be dash
 	fed        bool     // the shell reads the script from standard input
 	inFunction bool     // local is allowed
-	inEval     bool     // this shell's eval runs it
+	inEval     bool     // an eval runs it
 	message    bool     // the command is git or gh, whose long arguments are prose
 	pathsFrom  []string // replaces the directories in which the command's words are resolved
 	depth      int

@@ -70,6 +70,7 @@ func TestOrdinaryScriptsWithNumbersAreFollowed(t *testing.T) {
 		"n=$((1+1)); log() { echo \"$1\"; }\nlog a",
 		"for ((i=0; i<3; i++)); do a && break; done; [ $i -eq 3 ]",
 		"c=a; eval \"$c\"; rc=$?\nif [ $rc -ne 0 ]; then b; fi\nexit $rc",
+		"a || exit $?; x=1\nb $x",
 		"((n=0)); ((n++)); a",
 	} {
 		if parts := shellParts(text, t.TempDir()); opaque(parts) {
@@ -98,6 +99,7 @@ func TestArithmeticThatFailsAssignsNothing(t *testing.T) {
 	expectParts(t, map[string]string{
 		`x=a; ((x=1/0)); sleep $x`:                     "?sleep '$x'",
 		`x=a; for ((x=1/0; ; )); do b; done; sleep $x`: "b; ?sleep '$x'",
+		`x=08; a && x=1; sleep $x`:                     "a; ?sleep '$x'",
 		`x=1; a && x=08; sleep $x`:                     "a; ?sleep '$x'",
 		`x=1; ((x=x+1)); sleep $x`:                     "sleep '$x'",
 	})

@@ -277,7 +277,6 @@ func (l *line) program(words []value, at frame, s state) {
 		return
 	}
 	if own := len(l.parts); l.add(words, at, s) {
-		at.inEval = false
 		defer l.contain(len(l.abandoned))
 		l.unwrap(own, words, at, s)
 	}

@@ -36,8 +36,11 @@ func (l *line) mayFailEval(s state) {
 }
 
 // alwaysSucceeds reports whether a statement only assigns a literal to a variable that the shell does not own.
-func alwaysSucceeds(statement string) bool {
-	match := literalAssignment.FindStringSubmatch(statement)
+func alwaysSucceeds(n *syntax.Stmt, at frame) bool {
+	if _, simple := n.Cmd.(*syntax.CallExpr); !simple { // the text of a list would be read again at each level
+		return false
+	}
+	match := literalAssignment.FindStringSubmatch(at.source(n))
 	return match != nil && !listed(resultNames, match[1])
 }
 

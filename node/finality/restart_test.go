@@ -241,6 +241,9 @@ func TestAttestationGoesOnWhenThereIsRoomAgain(t *testing.T) {
 
 func TestACopiedKeyStaysMuteThoughItsJournalCouldNotNoteThat(t *testing.T) {
 	s := alone(t)
+	// If the disk were full before its first signature, the node would follow without its key, and have none to mute.
+	_, err := s.Await(t.Context(), s.before.Size)
+	s.must(err)
 	twin, keys := &single{t: t, node: s.node, stamp: s.stamp + 1000}, t.TempDir()
 	s.must(os.CopyFS(keys, os.DirFS(s.cfg.Keys)))
 	twin.begin(s.cfg.Founded, keys, t.TempDir(), func(string, []byte) {})

@@ -1,6 +1,7 @@
 package dumps
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -148,6 +149,8 @@ func (d *Set) Take(seq uint64, snapshot *store.Snapshot) {
 		d.busy.Add(-1)
 		if err == nil {
 			d.list = append(d.list, one)
+			// A later dump may have finished first, and Newest would then delete it in favour of this one.
+			slices.SortFunc(d.list, func(a, b Dump) int { return cmp.Compare(a.Seq, b.Seq) })
 		}
 		d.mu.Unlock()
 		if err != nil {

@@ -61,3 +61,17 @@ func TestADumpReleasesItsSnapshotWhileAnotherReaderOfTheStoreWaits(t *testing.T)
 		}
 	}
 }
+
+// The goroutines that write two dumps may finish in either order.
+func TestADumpThatIsFinishedLateDoesNotReplaceANewerOne(t *testing.T) {
+	d := newTestDumps(t, 2)
+	for _, seq := range []uint64{2, 1} {
+		snapshot, err := d.Store.SnapshotFinal()
+		noError(t, err)
+		d.Take(seq, snapshot)
+		d.Wait()
+	}
+	if from := d.NeededFrom(); from != 2 || len(d.list) != 1 {
+		t.Errorf("entries are needed from %d on, for the dumps %v", from, d.list)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -63,6 +64,16 @@ func (n *notary) Dumped(seq uint64, sum store.Sum) {
 	n.sums[seq][sum]++
 }
 
+// signatures counts the nodes that have signed a copy of the state after an entry.
+func (n *notary) signatures(seq uint64) (count int) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, signers := range n.sums[seq] {
+		count += signers
+	}
+	return count
+}
+
 func (n *notary) ProveState(seq uint64, _ uint64) ([]byte, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -114,18 +125,32 @@ func (c *cluster) prune(t *testing.T, nodes ...*node) {
 	}
 }
 
+// A node deletes old copies when it has written a new one, and only those before a copy that is signed
+// by then. So the test lets all nodes sign each copy before it causes the next.
 func TestOldCopiesOfTheStateGoAlsoWhileTheLogIsWhole(t *testing.T) {
-	c := newClusterWith(t, 3, quick, func(x *node, _ *Config) { x.ledger.dumps = 4 })
-	for i := range 15 {
-		c.write(4, strings.Repeat("more", i+1))
-		c.same(c.nodes...)
+	const every, last = 4, 16
+	c := newClusterWith(t, 3, quick, func(x *node, _ *Config) { x.ledger.dumps = every })
+	for seq := uint64(every); seq <= last; seq += every {
+		c.write(every, fmt.Sprint("up to ", seq))
+		eventually(t, "all nodes to sign the copy", func() bool { return c.signers.signatures(seq) == len(c.nodes) })
 	}
 	for _, x := range c.nodes {
-		eventually(t, "the copies to be few", func() bool {
-			dumps, err := os.ReadDir(filepath.Join(x.dir, "dumps"))
-			return err == nil && len(dumps) > 0 && len(dumps) < 8 && x.first(t) == 1
-		})
+		if kept := x.copies(t); !slices.Equal(kept, []uint64{last - every, last}) || x.first(t) != 1 {
+			t.Errorf("node %d keeps the copies %v, and the entries from %d on", x.i, kept, x.first(t))
+		}
 	}
+}
+
+// copies lists the entries after which a node has a finished copy of the state on its disk.
+func (x *node) copies(t *testing.T) (seqs []uint64) {
+	files, err := os.ReadDir(filepath.Join(x.dir, "dumps"))
+	noError(t, err)
+	for _, file := range files {
+		if one, ok := dumps.ParseDump(file.Name()); ok {
+			seqs = append(seqs, one.Seq)
+		}
+	}
+	return seqs
 }
 
 func (c *cluster) write(n int, what string) {
@@ -155,8 +180,8 @@ func TestNewcomersInstallASignedCopyOfTheState(t *testing.T) {
 	c.write(60, "more")
 	c.prune(t, c.nodes[:3]...)
 	for _, x := range c.nodes[:3] {
-		if dumps, err := os.ReadDir(filepath.Join(x.dir, "dumps")); err != nil || len(dumps) == 0 || len(dumps) > 8 {
-			t.Errorf("%d copies of the state are kept, %v", len(dumps), err)
+		if kept := x.copies(t); len(kept) == 0 || kept[0] <= 20 {
+			t.Errorf("node %d has deleted its first 20 entries, and keeps the copies %v", x.i, kept)
 		}
 	}
 	late := c.add()

@@ -2,6 +2,7 @@ package agentcall
 
 import (
 	"slices"
+	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
 
@@ -15,11 +16,8 @@ import (
 // countingBuiltins make bash abandon the line if they get more than one argument.
 const countingBuiltins = `exit return break continue shift history suspend`
 
-var (
-	literalAssignment = lazyregexp.New(`^([A-Za-z_]\w*)=[\w./:,@+-]*;?$`)
-	// sameLine matches the text from a statement's separator to the next statement, unless a line ends in it.
-	sameLine = lazyregexp.New(`^[;&|!]+([ \t]|\\\n)*$`)
-)
+// sameLine matches the text from a statement's separator to the next statement, unless a line ends in it.
+var sameLine = lazyregexp.New(`^[;&|!]+([ \t]|\\\n)*$`)
 
 // abandonment is the state at a possible error.
 type abandonment struct {
@@ -36,17 +34,34 @@ func (l *line) mayFailEval(s state) {
 }
 
 // alwaysSucceeds reports whether a statement only assigns a literal to a variable that the shell does not own.
-func alwaysSucceeds(n *syntax.Stmt, at frame) bool {
-	if _, simple := n.Cmd.(*syntax.CallExpr); !simple { // the text of a list would be read again at each level
+func alwaysSucceeds(n *syntax.Stmt) bool {
+	call, simple := n.Cmd.(*syntax.CallExpr)
+	if !simple || len(call.Args) > 0 || len(call.Assigns) != 1 || len(n.Redirs) > 0 || inBackground(n) {
 		return false
 	}
-	match := literalAssignment.FindStringSubmatch(at.source(n))
-	return match != nil && !listed(resultNames, match[1])
+	a := call.Assigns[0]
+	if a.Array != nil || a.Index != nil || listed(resultNames, a.Name.Value) {
+		return false
+	}
+	return a.Value == nil || !slices.ContainsFunc(a.Value.Parts, mayExpand)
+}
+
+// mayExpand reports whether a shell may replace a piece of an assigned value. zsh fails at an unknown ~USER or =COMMAND.
+func mayExpand(part syntax.WordPart) bool {
+	switch p := part.(type) {
+	case *syntax.Lit:
+		return strings.ContainsAny(p.Value, "~=$")
+	case *syntax.SglQuoted:
+		return p.Dollar
+	case *syntax.DblQuoted:
+		return p.Dollar || slices.ContainsFunc(p.Parts, mayExpand)
+	}
+	return true
 }
 
 // tooManyArguments reports whether bash may abandon the line because of a builtin's arguments.
 func tooManyArguments(name string, args []value) bool {
-	splits := func(v value) bool { return v.splits && v.is != number }
+	splits := func(v value) bool { return v.splits && !v.someNumber() }
 	return listed(countingBuiltins, name) && (len(args) > 1 || slices.ContainsFunc(args, splits))
 }
 

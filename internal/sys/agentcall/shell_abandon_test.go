@@ -1,6 +1,10 @@
 package agentcall
 
-import "testing"
+import (
+	"os/exec"
+	"strings"
+	"testing"
+)
 
 func TestTheNextLineAlsoStartsWhereBashMayAbandonOne(t *testing.T) {
 	expectParts(t, map[string]string{
@@ -45,6 +49,31 @@ func TestTheStatesOfAnAbandonedLineAreThoseOfTheShellItself(t *testing.T) {
 	})
 }
 
+func TestEveryBuiltinAtWhichBashAbandonsALineIsKnown(t *testing.T) {
+	builtins, err := exec.Command("bash", "-c", "compgen -b").Output()
+	if err != nil {
+		t.Skipf("there is no bash: %v", err)
+	}
+	abandoning := 0
+	for name := range strings.FieldsSeq(string(builtins)) {
+		if name == "kill" || name == "suspend" { // they would send signals
+			continue
+		}
+		cmd := exec.CommandContext(t.Context(), "bash")
+		cmd.Dir, cmd.Env = t.TempDir(), []string{"PATH="}
+		cmd.Stdin = strings.NewReader("f() { for i in 1; do " + name + " 1 2 </dev/null; done; }; f; echo SAME\necho NEXT\n")
+		out, _ := cmd.Output() // most of them fail
+		if !strings.Contains(string(out), "SAME") && strings.Contains(string(out), "NEXT") {
+			if abandoning++; !tooManyArguments(name, exactly("1", "2")) {
+				t.Errorf("bash abandons the line at %s 1 2", name)
+			}
+		}
+	}
+	if abandoning == 0 {
+		t.Error("bash has abandoned no line")
+	}
+}
+
 func TestOnlyAnExpansionThatCanFailAbandonsALine(t *testing.T) {
 	for expansion, fails := range map[string]bool{
 		`$((5*60))`: false, `$((SECONDS+60))`: false, `$(($SECONDS-n))`: false, `$((n/60))`: false, `$((n%two))`: false,
@@ -54,8 +83,14 @@ func TestOnlyAnExpansionThatCanFailAbandonsALine(t *testing.T) {
 		`$((1/18446744073709551616))`: true, `$((-(08)))`: true, `$((octal+1))`: true, `$((n=1/0))`: true,
 		`$((two=0, 1/two))`: true, `$((1^^2))`: true, `${a:0:18446744073709551611}`: true, `${?^}`: true,
 		`$((n-$n))`: true, `$((1+$!))`: true, `${a:1:08}`: true, `${a:@}`: true,
+		`$((7200/(60*60)))`: false, `$((2**(two-2)))`: false, `$((n%(two+1)))`: false, `$(($n+$n))`: false,
+		`$(($n-$n))`: false, `$((n - $n))`: false, `$(((n)-$n))`: false, `$((n-$two))`: false, `$((job+1))`: false,
+		`$((2**(two-3)))`: true, `$((1/(4294967296*4294967296)))`: true, `$((1/(010-8)))`: true, `$((1/(1/2)))`: true,
+		`$((1+n-$n*2))`: true, `$((-n-$n))`: true, `$((1+$job))`: true, `$((1+$element))`: true, `$((longer+1))`: true,
+		`$((1+$maybe))`: true,
 	} {
-		text := "n=$?; zero=0; two=2; octal=08; x=1; y=" + expansion + "; x=2\nb $x"
+		text := "n=$?; zero=0; two=2; octal=08; job=$!; element=${n[1]}; longer=$?; longer+=8; " +
+			"maybe=$!; ((n && (maybe=1))); x=1; y=" + expansion + "; x=2\nb $x"
 		if parts := shellParts(text, t.TempDir()); len(parts) != 1 || parts[0].Opaque != fails {
 			t.Errorf("%q has the parts %s", text, summary(parts, "/W"))
 		}
@@ -72,6 +107,12 @@ func TestOrdinaryScriptsWithNumbersAreFollowed(t *testing.T) {
 		"c=a; eval \"$c\"; rc=$?\nif [ $rc -ne 0 ]; then b; fi\nexit $rc",
 		"a || exit $?; x=1\nb $x",
 		"((n=0)); ((n++)); a",
+		"s=$((7200/(60*60)))\n[ $s -gt 1 ]",
+		"t=$SECONDS; a; took=$(($SECONDS-$t)); unit=s\nb $unit",
+		"a; r1=$?; b; r2=$?; sum=$(($r1 + $r2)); x=1\nb $x",
+		`eval 'D=sub; F="a b"'; b $D`,
+		"n=$?; n+=1; sleep $n",
+		"for m in 07 08 09; do a || break; done; [ $m -eq 9 ]",
 	} {
 		if parts := shellParts(text, t.TempDir()); opaque(parts) {
 			t.Errorf("%q has the parts %s", text, summary(parts, "/W"))
@@ -84,6 +125,8 @@ func TestEvalMayFailBeforeAnyOfItsStatements(t *testing.T) {
 		`x=1; eval 'x=2; : *.none; x=1'; b $x`: "+eval 'x=2; : *.none; x=1'; >: '*.none'; ?b '$x'",
 		`x=1; eval 'x=2; y=a &'; b $x`:         "eval 'x=2; y=a &'; ?b '$x'",
 		`x=1; eval 'y=~a; x=2'; b $x`:          "eval 'y=~a; x=2'; ?b '$x'",
+		`x=1; eval 'y="a"=b; x=2'; b $x`:       "eval 'y=\"a\"=b; x=2'; ?b '$x'",
+		`x=1; eval 'y="${z?}"; x=2'; b $x`:     "eval 'y=\"${z?}\"; x=2'; ?b '$x'",
 		`x=1; eval 'x=2; y=a'; b $x`:           "eval 'x=2; y=a'; b 2",
 		`x=1; eval 'x=2; a' && b $x`:           "+eval 'x=2; a'; >a; b 2",
 		`x=1; eval 'x=2 y=~a x=1'; b $x`:       "eval 'x=2 y=~a x=1'; ?b '$x'",
@@ -99,8 +142,10 @@ func TestArithmeticThatFailsAssignsNothing(t *testing.T) {
 	expectParts(t, map[string]string{
 		`x=a; ((x=1/0)); sleep $x`:                     "?sleep '$x'",
 		`x=a; for ((x=1/0; ; )); do b; done; sleep $x`: "b; ?sleep '$x'",
-		`x=08; a && x=1; sleep $x`:                     "a; ?sleep '$x'",
-		`x=1; a && x=08; sleep $x`:                     "a; ?sleep '$x'",
+		`x=a; n=08; a && n=1; ((x=n)); sleep $x`:       "a; ?sleep '$x'",
+		`x=a; n=1; a && n=08; ((x=n)); sleep $x`:       "a; ?sleep '$x'",
+		`x=a; n=1; a && n=07; ((x=n)); sleep $x`:       "a; sleep '$x'",
+		`x=a; n=$((0-1)); ((x=5-$n)); sleep $x`:        "?sleep '$x'",
 		`x=1; ((x=x+1)); sleep $x`:                     "sleep '$x'",
 	})
 }

@@ -223,14 +223,14 @@ func onlyShows(words []value) bool {
 	case "echo", "printf":
 		return true
 	case "exit", "return", "sleep", "wait":
-		return !slices.ContainsFunc(args, func(v value) bool { return v.is > number })
+		return !slices.ContainsFunc(args, func(v value) bool { return v.is > digits })
 	case "[", "[[":
 		args = args[:max(0, len(args)-1)]
 	case "test":
 	default:
 		return false
 	}
-	if words[0].text != "[[" && slices.ContainsFunc(args, func(v value) bool { return v.splits && v.is != number }) {
+	if words[0].text != "[[" && slices.ContainsFunc(args, func(v value) bool { return v.splits && !v.someNumber() }) {
 		return false
 	}
 	return len(args) == 2 && args[0].is == exact && listed("-n -z", args[0].text) ||

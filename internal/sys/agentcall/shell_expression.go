@@ -1,22 +1,10 @@
 package agentcall
 
 import (
-	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
-
-	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
-
-// badOctal matches the digits that are no number to bash, which reads them as octal after a zero.
-var badOctal = lazyregexp.New(`^0\d*[89]\d*$`)
-
-// zshOperator matches the operators that bash does not have.
-var zshOperator = lazyregexp.New(`^(\^\^=?|&&=|\|\|=|\*\*=)$`)
-
-// smallNumber matches a number above zero that cannot overflow.
-var smallNumber = lazyregexp.New(`^[1-9]\d{0,17}$`)
 
 // arithmetic follows an expression. The shells evaluate the text of a variable in it, which can run
 // commands, so every operand must be known to be a number.
@@ -31,8 +19,10 @@ func (l *line) arithmetic(x syntax.ArithmExpr, at frame, s state) state {
 	for _, name := range assigned {
 		v := value{text: "$" + name, is: number}
 		top, ok := x.(*syntax.BinaryArithm)
-		if sure := ok && top.Op == syntax.Assgn && len(assigned) == 1; !sure && !s.lookup(name).numeric() {
-			v.is = foreign // the assignment may be skipped
+		if sure := ok && top.Op == syntax.Assgn && len(assigned) == 1; !sure { // the assignment may be skipped
+			if v.is = foreign; s.lookup(name).numeric() {
+				v.is = s.lookup(name).asNumber()
+			}
 		}
 		s = l.assign(name, v, false, at, s)
 	}
@@ -64,36 +54,6 @@ func onlyNumbers(x syntax.ArithmExpr, s state, assigned *[]string) bool {
 	return false
 }
 
-// mayFail reports whether a shell may stop with an error while it evaluates an expression.
-// The state must hold both before and after the expression's own assignments.
-func mayFail(x syntax.ArithmExpr, s state) bool {
-	switch n := x.(type) {
-	case nil:
-		return false
-	case *syntax.ParenArithm:
-		return mayFail(n.X, s)
-	case *syntax.UnaryArithm:
-		return mayFail(n.X, s)
-	case *syntax.BinaryArithm:
-		if zshOperator.MatchString(n.Op.String()) {
-			return true
-		}
-		if listed("/ % /= %=", n.Op.String()) || n.Op == syntax.Pow {
-			right, ok := n.Y.(*syntax.Word)
-			if !ok || !smallNumber.MatchString(arithmeticValue(right, s).text) {
-				return true
-			}
-		}
-		return n.Op != syntax.Assgn && mayFail(n.X, s) || mayFail(n.Y, s)
-	case *syntax.Word:
-		v := arithmeticValue(n, s)
-		// The text of $NAME becomes part of the expression, which an empty or negative number can break.
-		pasted := v.is != exact && n.Lit() == "" && !listed("$? $# $$ $RANDOM $SECONDS", v.text)
-		return !v.numeric() || pasted || badOctal.MatchString(v.text)
-	}
-	return true
-}
-
 // arithmeticValue is the value of a word in an expression.
 func arithmeticValue(word *syntax.Word, s state) value {
 	if p, ok := word.Parts[0].(*syntax.ParamExp); ok && len(word.Parts) == 1 && isBare(p) {
@@ -104,21 +64,20 @@ func arithmeticValue(word *syntax.Word, s state) value {
 	return value{text: word.Lit()}
 }
 
-// parameterMayFail reports whether bash may stop with an error at an expansion for which [evaluates] is false.
-func parameterMayFail(p *syntax.ParamExp) bool {
-	plain := func(x syntax.ArithmExpr, others string) bool {
-		word, ok := x.(*syntax.Word)
-		return x == nil || ok && (smallNumber.MatchString(word.Lit()) || slices.Contains(strings.Fields(others), word.Lit()))
-	}
-	return !plain(p.Index, "0 @ *") || p.Slice != nil && !(plain(p.Slice.Offset, "0") && plain(p.Slice.Length, "0")) ||
-		listed("? # $ ! -", p.Param.Value) && !isBare(p)
-}
-
 // calculation follows an expression whose error only makes its own command fail, perhaps before it has assigned.
 func (l *line) calculation(x syntax.ArithmExpr, at frame, s state) state {
 	after := l.arithmetic(x, at, s)
-	if during := s.or(after); mayFail(x, during) {
+	if during := s.or(after); (evaluation{state: during, zsh: true}).mayFail(x) {
 		return during
+	}
+	return after
+}
+
+// substituted follows the expression in $(( )), whose error makes bash abandon the line.
+func (l *line) substituted(x syntax.ArithmExpr, at frame, s state) state {
+	after := l.arithmetic(x, at, s)
+	if during := s.or(after); (evaluation{state: during}).mayFail(x) {
+		l.mayAbandon(during)
 	}
 	return after
 }

@@ -19,7 +19,7 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 	if n == nil || !l.spend(stepWork+s.size()) {
 		return either(s)
 	}
-	if at.inEval && !alwaysSucceeds(n, at) {
+	if at.inEval && !alwaysSucceeds(n) {
 		l.mayFailEval(s)
 	}
 	if list, ok := n.Cmd.(*syntax.BinaryCmd); ok && inBackground(n) && isAndOr(list) {

@@ -167,7 +167,9 @@ func (g *generator) flowStatement(depth int) string {
 			"command exit", "builtin exit", "exit <missing", "exec "+g.tagged("ok"))
 	case 5: // errors after which a shell may abandon commands
 		return g.pick(": $((1/0))", ": $((08))", ": ${x:08}", "y=$((x=1, 1/0))", "((x=1/0))", ": *.none", "shift 1 2",
-			"x=b y=$((1/0)) "+g.tagged("ok"), "y=$((x=1)) "+g.tagged("ok"), ": $((1+$!))", ": $((2**-1))", "y=$((4/2))", ": ${x:0:1}")
+			"x=b y=$((1/0)) "+g.tagged("ok"), "y=$((x=1)) "+g.tagged("ok"), ": $((1+$!))", ": $((2**-1))", "y=$((4/2))", ": ${x:0:1}",
+			"n=$((0-1)); "+g.pick(": $((n-$n))", ": $(($n-$n))", ": $((n - -$n))", "((x=1-$n))", ": $((1/(n+1)))", ": $((1+${n[1]}))"),
+			"n=$((0)); n+=8; : $((n))", ": $((1/(2*2-4)))", `y="a b"`, "y=~none")
 	case 9:
 		return "{ " + list() + "\n}"
 	case 10:

@@ -13,10 +13,12 @@ import (
 type certainty uint8
 
 const (
-	exact    certainty = iota
-	number             // an integer, such as $?
-	produced           // made by the line itself, as the output of one of its commands is
-	foreign            // may come from the shell's environment, and so be a secret
+	exact         certainty = iota
+	number                  // an integer, such as $?
+	numberOrEmpty           // such as $!
+	digits                  // also one that bash refuses in arithmetic, such as 08
+	produced                // made by the line itself, as the output of one of its commands is
+	foreign                 // may come from the shell's environment, and so be a secret
 )
 
 // value is a word or the content of a variable. Where it is not exact, its text is spelled as in the line.
@@ -59,7 +61,18 @@ func joined(words []value) value {
 
 func isDigits(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
 
-func (v value) numeric() bool { return v.is == number || v.is == exact && isDigits(v.text) }
+// someNumber reports whether a value is not exact, and yet has no text that a shell could run or split.
+func (v value) someNumber() bool { return number <= v.is && v.is <= digits }
+
+func (v value) numeric() bool { return v.someNumber() || v.is == exact && isDigits(v.text) }
+
+// asNumber is the certainty that remains of a numeric value without its text.
+func (v value) asNumber() certainty {
+	if v.is == exact && badOctal.MatchString(v.text) {
+		return digits
+	}
+	return max(v.is, number)
+}
 
 // setting is an assignment that may be in the environment of commands.
 type setting struct {
@@ -128,8 +141,8 @@ func commonVariables(a, b map[string]value) map[string]value {
 			common[name] = value{is: foreign}
 		case inA && inB && x == y:
 			common[name] = x
-		case x.numeric() && y.numeric() && !badOctal.MatchString(x.text) && !badOctal.MatchString(y.text):
-			common[name] = value{is: number}
+		case x.numeric() && y.numeric():
+			common[name] = value{is: max(x.asNumber(), y.asNumber())}
 		default:
 			common[name] = value{is: max(x.is, y.is, produced)}
 		}

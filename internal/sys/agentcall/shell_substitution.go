@@ -37,11 +37,7 @@ func (l *line) prepare(node syntax.Node, at frame, s state) state {
 			l.subshell(n.Stmts, reader, s)
 			return false
 		case *syntax.ArithmExp:
-			before := s
-			s = l.arithmetic(n.X, inner, s)
-			if during := before.or(s); mayFail(n.X, during) {
-				l.mayAbandon(during)
-			}
+			s = l.substituted(n.X, inner, s)
 			return false
 		case *syntax.ParamExp:
 			if evaluates(n, at) {

@@ -111,8 +111,11 @@ func (l *line) assigned(a *syntax.Assign, at frame, s state) (v value) {
 	}
 	if a.Append {
 		before := s.lookup(a.Name.Value)
+		numeric := before.numeric() && v.numeric()
 		v = value{text: before.text + v.text, is: max(before.is, v.is)}
-		if v.is == number { // only one of its pieces need be
+		if v.someNumber() && numeric {
+			v.is = digits
+		} else if v.someNumber() { // only one of its pieces is
 			v.is = produced
 		}
 	}
@@ -196,8 +199,10 @@ func (s state) lookup(name string) value {
 	switch {
 	case name == "PWD":
 		return s.workingDirectory()
-	case name == "#" && !set, listed("? $ ! RANDOM SECONDS PIPESTATUS pipestatus", name):
+	case name == "#" && !set, listed("? $ RANDOM SECONDS", name):
 		v.is = number
+	case listed("! PIPESTATUS pipestatus", name):
+		v.is = numberOrEmpty
 	case !set:
 		v.is = foreign
 	}

@@ -71,7 +71,7 @@ func (w *spelling) insert(v value, quoted bool) {
 
 func (w *spelling) value() value {
 	v := value{text: w.String(), is: w.is, splits: w.splits}
-	if v.is == number && !onlyExpansion.MatchString(v.text) {
+	if v.someNumber() && !onlyExpansion.MatchString(v.text) {
 		v.is = produced
 	}
 	return v
@@ -192,8 +192,10 @@ func (l *line) parameter(p *syntax.ParamExp, at frame, s state) value {
 		}
 	}
 	unknown.is = max(v.is, produced)
-	if v.is == number && p.Slice == nil && p.Repl == nil && p.Exp == nil {
-		unknown.is = number
+	if v.someNumber() && p.Slice == nil && p.Repl == nil && p.Exp == nil {
+		if unknown.is = v.is; p.Index != nil { // there may be no such element
+			unknown.is = max(v.is, numberOrEmpty)
+		}
 	}
 	syntax.Walk(p, func(node syntax.Node) bool {
 		if inner, ok := node.(*syntax.ParamExp); ok && (inner.Param == nil || s.lookup(inner.Param.Value).is == foreign) {

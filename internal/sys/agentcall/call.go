@@ -87,6 +87,10 @@ type Details struct {
 	Kind string
 	// Redirect is the operator of such a part, such as 2>>. Content is what it writes, if the line says that exactly.
 	Redirect, Content string
+	// Target is the file of such a part as the line spells it, if that may not be its name. See [Patterns].
+	Target string
+	// Literal marks a command whose words and directories are known, even if it is opaque for another reason.
+	Literal bool
 	// Extended marks the parts of a line that has more than literal words joined by ; && || and |.
 	Extended bool
 	// Wrapper marks a command that does nothing but run the wrapped parts after it, as timeout does.
@@ -130,6 +134,7 @@ type Details struct {
 	text    string   // that the parser has given up on; the part's words are only its fields
 	script  string   // what the line has written to the file that the part runs
 	scratch []string // its words that are names from mktemp
+	hints   hints    // of the variables in its words
 	runs    bool     // the parts after it are commands that it runs
 	// onlyScratch says that the part is opaque only for such names, each of which is one argument and no option.
 	onlyScratch bool

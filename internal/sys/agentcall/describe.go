@@ -115,7 +115,8 @@ func describeCommand(p *Part, place *places.Project) (opened []string) {
 	var stored []string
 	for _, dir := range gitDirs(p) {
 		if places.InBare(dir) { // its config may name a program
-			p.Opaque, p.about.onlyScratch, command.Does = true, false, command.Does&^effects.Read
+			p.Opaque, p.about.onlyScratch, p.about.Literal = true, false, false
+			command.Does &^= effects.Read
 		}
 		for _, name := range command.Stored {
 			stored = append(stored, filepath.Join(cmp.Or(place.RootOf(dir), dir), name))

@@ -60,7 +60,7 @@ func (p Payload) readShell(c *Call) {
 	}
 	if c.unfamiliar = !p.runsPOSIX() || len(lines) == 0; c.unfamiliar {
 		for i := range c.Parts { // they are guesses, which no rule may allow
-			c.Parts[i].Opaque, c.Parts[i].about.onlyScratch = true, false
+			c.Parts[i].Opaque, c.Parts[i].about.onlyScratch, c.Parts[i].about.Literal = true, false, false
 		}
 	}
 	if len(c.Parts) == 0 {

@@ -246,7 +246,8 @@ func (l *line) add(words []value, at frame, s state) bool {
 			}
 		}
 	}
-	p.Opaque = s.unsure || s.lost || len(words) > maxWords
+	p.about.Literal = !s.unsure && !s.lost && len(words) <= maxWords && p.about.Unknown == nil && !at.heredoc
+	p.Opaque, p.about.hints = s.doubtful() || s.lost || len(words) > maxWords, s.hints
 	for _, set := range s.environment {
 		p.about.Environment = append(p.about.Environment, set.name+"="+set.text)
 		p.Opaque = p.Opaque || set.is != exact

@@ -68,7 +68,7 @@ func (l *line) expanded(n *syntax.CallExpr, words []value, at frame, s state) ou
 	var out outcome
 	if f := s.functions[name]; f != nil && words[0].is == exact {
 		out = either(l.invoke(f, words, at, inner))
-	} else if out = l.command(words, at, inner); !listed(shellBuiltins, name) && !out.ok.unsure && name != "printf" {
+	} else if out = l.command(words, at, inner); !listed(shellBuiltins, name) && !out.ok.doubtful() && name != "printf" {
 		l.unwind(abandoned, func(state) state { return s })
 		return either(s)
 	}
@@ -119,19 +119,20 @@ func (l *line) command(words []value, at frame, s state) outcome {
 func (l *line) builtin(name string, args []value, at frame, s state) outcome {
 	switch name {
 	case "cd", "pushd", "popd", "chdir":
+		s.unsure = s.doubtful() // CDPATH may be set
 		return outcome{s.changeDirectory(name, args), s}
 	case "exit":
-		s.ended = s.ended || !s.unsure && (len(args) == 0 || len(args) == 1 && args[0].numeric())
+		s.ended = s.ended || !s.doubtful() && (len(args) == 0 || len(args) == 1 && args[0].numeric())
 	case "break", "continue", "return":
 		if len(args) > 0 && !args[0].numeric() { // zsh evaluates it
 			s = s.forgetful()
 		}
 		l.jumps = append(l.jumps, s)
 	case "shift":
-		s = s.without(isPositional)
+		s = s.withoutArguments()
 	case "set":
 		if all := joined(args); len(args) > 0 && (all.is != exact || !harmlessSet.MatchString(" "+all.text)) {
-			s = s.without(isPositional).confused()
+			s = s.withoutArguments().confused()
 		}
 	case "source", ".":
 		s = s.forgetful()
@@ -176,6 +177,7 @@ func (l *line) overwrite(command string, args []value, at frame, s state) state 
 			s = s.forgetful().confused()
 		case command == "read":
 			s = l.assign(arg.text, value{text: "$" + arg.text, is: produced}, false, at, s)
+			s.hints = s.hints.with(arg.text, gap)
 		case isSpecial(arg.text), arg.text == "PATH", arg.text == "path", s.functions[arg.text] != nil:
 			s = s.confused()
 		default:

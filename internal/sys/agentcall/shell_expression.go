@@ -14,7 +14,7 @@ func (l *line) arithmetic(x syntax.ArithmExpr, at frame, s state) state {
 	}
 	var assigned []string
 	if !onlyNumbers(x, s, &assigned) {
-		return l.unfollowed(x, at, s.forgetful())
+		return l.evaluating(x, at, s)
 	}
 	for _, name := range assigned {
 		v := value{text: "$" + name, is: number}
@@ -94,7 +94,7 @@ func (l *line) condition(n *syntax.TestClause, at frame, s state) state {
 	}
 	add := func(evaluates bool, words ...value) {
 		if evaluates {
-			s = s.forgetful().confused()
+			s = s.afterEvaluation()
 		}
 		l.add(append(append(exactly("[["), words...), value{text: "]]"}), at, s)
 	}

@@ -113,6 +113,13 @@ func (l *line) unfollowed(node syntax.Node, at frame, s state) state {
 	return s
 }
 
+// evaluating is [line.unfollowed] for a node that may evaluate a text as arithmetic, and does no more than that.
+func (l *line) evaluating(node syntax.Node, at frame, s state) state {
+	s = s.afterEvaluation()
+	l.unfollowed(node, at, s)
+	return s
+}
+
 func (l *line) binary(n *syntax.BinaryCmd, at frame, s state) outcome {
 	first, abandoned := len(l.parts), len(l.abandoned)
 	x := l.statement(n.X, at, s)
@@ -206,7 +213,11 @@ func (l *line) loop(n *syntax.ForClause, at frame, s state) state {
 			}
 		} else {
 			item := value{text: "$" + over.Name.Value, is: max(joined(way.words).is, produced)}
-			end = l.repeat(end, func(s state) state { return round(item, s) })
+			patterns := end.hints.patterns(way.words...)
+			end = l.repeat(end, func(s state) state {
+				s.hints = s.hints.with(over.Name.Value, patterns...)
+				return round(item, s)
+			})
 		}
 		if out = out.or(end); i == 0 {
 			out = end
@@ -266,8 +277,8 @@ func (s state) returned(caller state, local []string) state {
 		s = s.without(func(name string) bool { return slices.Contains(local, name) })
 		s.environment = possibleSettings(s.environment, caller.environment)
 	}
-	s = s.without(isPositional)
-	if outer, known := caller.arguments(); known && !s.unsure {
+	s = s.withoutArguments()
+	if outer, known := caller.arguments(); known && !s.doubtful() {
 		s = s.withArguments(outer)
 	}
 	return s

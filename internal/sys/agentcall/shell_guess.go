@@ -143,7 +143,7 @@ func (s state) fromMktemp(source string) bool {
 
 // scratchVariable returns the value of a word that is nothing but a variable with a name from mktemp.
 func (s state) scratchVariable(source string) (v value, ok bool) {
-	if !strings.Contains(start(source), "$") || s.unsure {
+	if !strings.Contains(start(source), "$") || s.doubtful() {
 		return v, false
 	}
 	m := wholeVariable.FindStringSubmatch(source)

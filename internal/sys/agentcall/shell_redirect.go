@@ -122,12 +122,15 @@ func (l *line) addFile(kind string, file value, at frame, s state) {
 	if file.is == exact && slices.Contains(streams, file.text) || len(s.dirs) == 0 || !l.spend(len(s.dirs)*stepWork) {
 		return
 	}
-	p := Part{about: Details{Kind: kind, Wrapped: at.wrapped, Dirs: s.realDirs()}}
+	p := Part{about: Details{Kind: kind, Wrapped: at.wrapped, Dirs: s.realDirs(), hints: s.hints}}
+	if file.is != exact && !file.scratch || at.wrapped { // xargs and find may fill in an exact one
+		p.about.Target = file.text
+	}
 	for _, dir := range p.about.Dirs {
 		p.Paths = append(p.Paths, protect.Resolve(dir, file.path())...)
 	}
 	p.Paths = slices.Compact(slices.Sorted(slices.Values(p.Paths)))
-	p.Opaque = file.is != exact && !file.scratch || s.unsure || s.lost && !strings.HasPrefix(file.path(), "/") ||
+	p.Opaque = file.is != exact && !file.scratch || s.doubtful() || s.lost && !strings.HasPrefix(file.path(), "/") ||
 		strings.HasPrefix(file.text, "/dev/tcp/") || strings.HasPrefix(file.text, "/dev/udp/") // bash connects
 	l.parts = append(l.parts, p)
 }

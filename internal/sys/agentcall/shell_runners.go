@@ -74,7 +74,7 @@ func among(list string) func(string) bool {
 
 // elsewhere is on another machine or in a container, whose files and variables are not known.
 func (w wrapping) elsewhere() wrapping {
-	w.s = state{unsure: w.s.unsure}
+	w.s = state{unsure: w.s.doubtful()}
 	return w
 }
 

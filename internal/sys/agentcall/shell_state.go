@@ -86,11 +86,16 @@ type state struct {
 	dirs        []string // where it may be, as cd spells them; none on another machine or in a container
 	lost        bool     // it may also be in another directory
 	unsure      bool     // something has happened that may change how later commands are read
+	vague       bool     // it is [state.doubtful], but its directories and exact values still hold
 	ended       bool     // it has exited
 	variables   map[string]value
 	environment []setting
 	functions   map[string]*function
+	hints       hints // states that differ only in these are equal
 }
+
+// doubtful reports whether later commands are opaque.
+func (s state) doubtful() bool { return s.unsure || s.vague }
 
 func startIn(dir string) state {
 	return state{dirs: []string{filepath.Clean(dir)}, variables: map[string]value{"HOME": {text: protect.Home("~")}}}
@@ -114,7 +119,8 @@ func (s state) or(other state) state {
 	} else if s.ended {
 		return other
 	}
-	s.lost, s.unsure = s.lost || other.lost, s.unsure || other.unsure
+	s.lost, s.unsure, s.vague = s.lost || other.lost, s.unsure || other.unsure, s.vague || other.vague
+	s.hints = s.hints.or(other.hints)
 	s = s.in(slices.Concat(s.dirs, other.dirs))
 	if !maps.Equal(s.variables, other.variables) {
 		s.variables = commonVariables(s.variables, other.variables)
@@ -161,7 +167,7 @@ func possibleSettings(a, b []setting) (all []setting) {
 }
 
 func (s state) equal(other state) bool {
-	return s.lost == other.lost && s.unsure == other.unsure && s.ended == other.ended &&
+	return s.lost == other.lost && s.unsure == other.unsure && s.vague == other.vague && s.ended == other.ended &&
 		slices.Equal(s.dirs, other.dirs) && slices.Equal(s.environment, other.environment) &&
 		maps.Equal(s.variables, other.variables) && maps.Equal(s.functions, other.functions)
 }
@@ -231,6 +237,7 @@ func (s state) moved(to value, byShell bool) state {
 func (s state) with(name string, v value) state {
 	variables := map[string]value{}
 	maps.Copy(variables, s.variables)
+	s.hints = s.hints.with(name, s.hints.patterns(v)...)
 	if v.is != exact {
 		v = value{is: v.is, scratch: v.scratch}
 	}
@@ -250,6 +257,12 @@ func (s state) without(match func(name string) bool) state {
 	return s
 }
 
+// withoutArguments forgets $1 and the following.
+func (s state) withoutArguments() state {
+	s.hints = s.hints.withoutArguments()
+	return s.without(isPositional)
+}
+
 // forgetful is the state after code that may have assigned any variable.
 func (s state) forgetful() state { return s.without(func(name string) bool { return name != "HOME" }) }
 
@@ -257,6 +270,13 @@ func (s state) forgetful() state { return s.without(func(name string) bool { ret
 func (s state) confused() state {
 	s.unsure = true
 	return s
+}
+
+// afterEvaluation is the state after a text has been evaluated as arithmetic. That can assign any variable and
+// run commands, but only in subshells.
+func (s state) afterEvaluation() state {
+	s.vague = true
+	return s.forgetful()
 }
 
 // child is the state in which a new shell starts.

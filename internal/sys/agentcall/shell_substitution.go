@@ -41,7 +41,7 @@ func (l *line) prepare(node syntax.Node, at frame, s state) state {
 			return false
 		case *syntax.ParamExp:
 			if evaluates(n, at) {
-				s = l.unfollowed(n, inner, s.forgetful())
+				s = l.evaluating(n, inner, s)
 				return false
 			}
 			if parameterMayFail(n) {
@@ -49,7 +49,7 @@ func (l *line) prepare(node syntax.Node, at frame, s state) state {
 			}
 		case *syntax.Assign:
 			if n.Index != nil || n.Array != nil && strings.Contains(at.source(n), "[") {
-				s = l.unfollowed(n, inner, s.forgetful())
+				s = l.evaluating(n, inner, s)
 				return false
 			}
 		case *syntax.ExtGlob: // zsh reads qualifiers, which can run commands
@@ -67,7 +67,7 @@ func (s state) redefined() bool {
 			return true
 		}
 	}
-	return s.unsure
+	return s.doubtful()
 }
 
 // evaluates reports whether an expansion may assign a variable or evaluate a text as code.

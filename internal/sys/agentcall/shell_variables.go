@@ -67,6 +67,10 @@ func (l *line) assign(name string, v value, export bool, at frame, s state) stat
 		return s
 	} else if isSpecial(name) {
 		l.doubt(name+"="+v.text, at)
+		if name == "SECONDS" && v.numeric() { // it only restarts the clock
+			s.vague = true
+			return s
+		}
 		return s.confused()
 	}
 	known := func(set setting) bool { return set.name == name }
@@ -222,7 +226,7 @@ func (s state) workingDirectory() value {
 
 // withArguments sets $1 and the following.
 func (s state) withArguments(words []value) state {
-	s = s.without(isPositional)
+	s = s.withoutArguments()
 	if slices.ContainsFunc(words, func(v value) bool { return v.splits }) || len(words) > maxRounds {
 		return s
 	}

@@ -22,7 +22,11 @@ func (e examiner) ofRedirection(p agentcall.Part) survey {
 	about := agentcall.About(p)
 	switch operator := strings.TrimLeft(about.Redirect, "0123456789&"); {
 	case among(operator, "> >| >&"):
-		return e.replace(about.Content, p.Paths...)
+		found := e.replace(about.Content, p.Paths...)
+		for _, dir := range about.Dirs {
+			found.add(e.ofUnknown(p, dir, about.Target))
+		}
+		return found
 	case operator != "":
 		e.edit("", p.Paths...)
 	}
@@ -36,13 +40,48 @@ func (e examiner) ofCommand(parts []agentcall.Part) survey {
 		return e.ofFind(find)
 	}
 	installed := !strings.Contains(p.Words[0], "/") || among(filepath.Dir(p.Words[0]), "/bin /usr/bin")
-	redirects := func(set string) bool { return strings.HasPrefix(set, "GIT_") || strings.HasPrefix(set, "PATH=") }
+	redirects := func(set string) bool { return strings.HasPrefix(set, "GIT_") || replacesPath(set) }
 	usual := installed && !slices.ContainsFunc(about.Environment, redirects)
-	found := survey{complete: usual && !p.Opaque && len(about.Dirs) > 0}
+	found := survey{complete: usual && (!p.Opaque || about.Literal) && len(about.Dirs) > 0}
 	for _, dir := range about.Dirs {
 		found.add(e.ofCommandIn(dir, parts))
+		found.add(e.ofUnknown(p, dir, replaced(p)...))
 	}
 	return found
+}
+
+// replacesPath reports whether an assignment sets PATH without keeping the installed programs in it.
+func replacesPath(set string) bool {
+	return strings.HasPrefix(set, "PATH=") && !strings.Contains(set, "$PATH") && !strings.Contains(set, "${PATH}")
+}
+
+// replaced lists the files to which a command gives other content, as it spells them.
+func replaced(p agentcall.Part) []string {
+	written := agentcall.About(p).Command.Written
+	switch name := filepath.Base(p.Words[0]); {
+	case len(written) == 0:
+	case among(name, "mv cp install rsync") && (hasOption(p, 'n', "--no-clobber") || slices.Contains(p.Words, "--dry-run")):
+	case name == "mv":
+		return written[len(written)/2:]
+	case among(name, "cp install rsync"), name == "ln" && hasOption(p, 'f', "--force"), overwrites(p):
+		return written
+	}
+	return nil
+}
+
+// overwrites reports whether a command that writes files keeps nothing of what they had.
+func overwrites(p agentcall.Part) bool {
+	switch filepath.Base(p.Words[0]) {
+	case "shred", "truncate", "dd", "curl":
+		return true
+	case "wget":
+		return hasOption(p, 'O', "--output-document")
+	case "tee", "sponge":
+		return !hasOption(p, 'a', "--append")
+	case "sort":
+		return strings.Count(strings.Join(p.Words, " "), agentcall.About(p).Command.Written[0]) == 1
+	}
+	return false
 }
 
 func (e examiner) ofCommandIn(dir string, parts []agentcall.Part) survey {
@@ -86,9 +125,7 @@ func (e examiner) ofCommandIn(dir string, parts []agentcall.Part) survey {
 			return e.replace("", entries...)
 		}
 		return survey{}
-	case among(name, "shred truncate dd curl"), name == "wget" && hasOption(p, 'O', "--output-document"),
-		among(name, "tee sponge") && !hasOption(p, 'a', "--append"),
-		name == "sort" && strings.Count(strings.Join(p.Words, " "), about.Command.Written[0]) == 1:
+	case overwrites(p):
 		return e.replace("", files...)
 	}
 	return e.edit("", files...)
@@ -239,7 +276,7 @@ func (e examiner) ofFind(find agentcall.Part) survey {
 	found := e.stock.survey(e.ctx, t)
 	// At a repository's root, it may also select git's own files.
 	atRoot := slices.ContainsFunc(t.paths, func(dir string) bool { return exists(filepath.Join(dir, ".git")) })
-	exact := len(t.paths) > 0 && !find.Opaque && !about.Command.Follows && !slices.Contains(find.Words, "-printf")
+	exact := len(t.paths) > 0 && (!find.Opaque || about.Literal) && !about.Command.Follows && !slices.Contains(find.Words, "-printf")
 	found.complete = found.complete && exact && !atRoot
 	return found
 }

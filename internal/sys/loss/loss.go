@@ -107,8 +107,8 @@ func (e examiner) Does(parts []agentcall.Part, dir string) (effects.Set, bool) {
 		does |= e.ofStatements(p) | beyondFiles(p)
 	}
 	maps.Copy(e.lost, found.lost)
-	if len(found.lost) > 0 {
-		e.mayLoseMore = e.mayLoseMore || !settled
+	if len(found.lost) > 0 || found.unnamed {
+		e.mayLoseMore = e.mayLoseMore || !settled || found.unnamed
 		return does | effects.Destroy, true
 	} else if found.complete {
 		does &^= effects.Destroy

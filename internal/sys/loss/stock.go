@@ -73,6 +73,7 @@ type target struct {
 type survey struct {
 	lost     map[string]toolcall.Loss // by file
 	complete bool                     // nothing else would be
+	unnamed  bool                     // work may be lost under a name that is only known when the line runs
 }
 
 func (s *survey) add(more survey) {
@@ -80,7 +81,7 @@ func (s *survey) add(more survey) {
 		s.lost = map[string]toolcall.Loss{}
 	}
 	maps.Copy(s.lost, more.lost)
-	s.complete = s.complete && more.complete
+	s.complete, s.unnamed = s.complete && more.complete, s.unnamed || more.unnamed
 }
 
 func (s *stock) survey(ctx context.Context, t target) survey {

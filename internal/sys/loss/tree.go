@@ -27,6 +27,7 @@ type tree struct {
 	committed blobs
 	merged    blobs           // what the last merge wrote, with its conflict markers
 	changed   map[string]bool // the files that differ from the index
+	unsaved   []string        // those and the untracked ones that are not ignored, as paths
 }
 
 type indexed struct {
@@ -96,6 +97,15 @@ func (t *tree) unchanged(ctx context.Context, file string) bool {
 		}
 	}
 	return !t.changed[name]
+}
+
+// differing lists the files that are changed or untracked, without the ignored ones.
+func (t *tree) differing(ctx context.Context) []string {
+	if t.unsaved == nil {
+		names := t.ask(ctx, "", "ls-files", "-z", "--modified", "--others", "--exclude-standard")
+		t.unsaved = append([]string{}, t.files(names)...)
+	}
+	return t.unsaved
 }
 
 // head returns the content of the current commit, and what an unfinished merge has taken or made from other commits.

@@ -31,5 +31,7 @@
 //   - What you create, or change in the run's files, during a command counts as the run's work. A command lasts until
 //     its result is in the transcript of Claude Code or Codex, or else until the next call, and at most five minutes.
 //     The notes are kept for a week, in `AUDIT-FILE.runs`.
+//   - Under a name that is not exact, a write is compared only with files that differ from the index and are not
+//     ignored, unless the line's assignments or the environment give the whole name.
 //   - A tracked file that only a formatter or generator has changed does not count as the run's own.
 package loss

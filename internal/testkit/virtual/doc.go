@@ -6,6 +6,10 @@
 // goroutines interleave, so a failure prints its trace. The command in the directory seeds runs
 // ranges of seeds, and the mutants that they must find. See docs/internals/testing.md.
 //
+// Each voter has its own operator, and each honest one an agent that writes through it. The agents call their node
+// directly, without HTTP. A bbolt commit is atomic and durable at once, and no write is torn. On a full disk, the
+// state file can still grow.
+//
 // # Plans
 //
 // A plan has faults, and the moves of f Byzantine voters.

@@ -63,4 +63,7 @@
 // a crash at each write, two starts, restored disks, a joining node that dies, recovery by both halves, and
 // linearizable reads across a fork or a handover. After a leader stalls, forks or censors, a write must be attested
 // within ten seconds for each Byzantine voter, unless such a voter coordinates the next generation.
+//
+// The simulation does not cover throughput, the overlay's size limit, signed snapshots or PBFT rounds; tests of
+// raftpath and node/embedded do.
 package sim

@@ -60,6 +60,7 @@ type frame struct {
 	fed        bool     // the shell reads the script from standard input
 	inFunction bool     // local is allowed
 	inEval     bool     // an eval runs it
+	expands    bool     // the command's words may come from variables
 	message    bool     // the command is git or gh, whose long arguments are prose
 	pathsFrom  []string // replaces the directories in which the command's words are resolved
 	depth      int
@@ -246,7 +247,8 @@ func (l *line) add(words []value, at frame, s state) bool {
 			}
 		}
 	}
-	p.about.Literal = !s.unsure && !s.lost && len(words) <= maxWords && p.about.Unknown == nil && !at.heredoc
+	trusted := !s.unsure && !s.lost && !(s.vague && at.expands)
+	p.about.Literal = trusted && len(words) <= maxWords && p.about.Unknown == nil && !at.heredoc
 	p.Opaque, p.about.hints = s.doubtful() || s.lost || len(words) > maxWords, s.hints
 	for _, set := range s.environment {
 		p.about.Environment = append(p.about.Environment, set.name+"="+set.text)

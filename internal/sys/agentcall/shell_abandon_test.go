@@ -4,6 +4,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"mvdan.cc/sh/v3/syntax"
 )
 
 func TestTheNextLineAlsoStartsWhereBashMayAbandonOne(t *testing.T) {
@@ -74,6 +76,21 @@ func TestEveryBuiltinAtWhichBashAbandonsALineIsKnown(t *testing.T) {
 	}
 }
 
+func TestEveryVariableOfZshThatCanRefuseAnAssignmentIsKnown(t *testing.T) {
+	const script = `for name in ${(k)parameters}; do print -r -- $name $parameters[$name]; done`
+	all, err := exec.Command("zsh", "-fc", script).Output()
+	if err != nil {
+		t.Skipf("there is no zsh: %v", err)
+	}
+	for one := range strings.Lines(string(all)) {
+		name, kind, _ := strings.Cut(one, " ")
+		refuses := strings.HasPrefix(kind, "integer") || strings.Contains(kind, "readonly")
+		if refuses && syntax.ValidName(name) && !isSpecial(name) && !listed(resultNames, name) {
+			t.Errorf("%s is %s", name, kind)
+		}
+	}
+}
+
 func TestOnlyAnExpansionThatCanFailAbandonsALine(t *testing.T) {
 	for expansion, fails := range map[string]bool{
 		`$((5*60))`: false, `$((SECONDS+60))`: false, `$(($SECONDS-n))`: false, `$((n/60))`: false, `$((n%two))`: false,
@@ -87,7 +104,7 @@ func TestOnlyAnExpansionThatCanFailAbandonsALine(t *testing.T) {
 		`$(($n-$n))`: false, `$((n - $n))`: false, `$(((n)-$n))`: false, `$((n-$two))`: false, `$((job+1))`: false,
 		`$((2**(two-3)))`: true, `$((1/(4294967296*4294967296)))`: true, `$((1/(010-8)))`: true, `$((1/(1/2)))`: true,
 		`$((1+n-$n*2))`: true, `$((-n-$n))`: true, `$((1+$job))`: true, `$((1+$element))`: true, `$((longer+1))`: true,
-		`$((1+$maybe))`: true,
+		`$((1+$maybe))`: true, "$((n-\\\n$n))": true,
 	} {
 		text := "n=$?; zero=0; two=2; octal=08; job=$!; element=${n[1]}; longer=$?; longer+=8; " +
 			"maybe=$!; ((n && (maybe=1))); x=1; y=" + expansion + "; x=2\nb $x"
@@ -130,6 +147,7 @@ func TestEvalMayFailBeforeAnyOfItsStatements(t *testing.T) {
 		`x=1; eval 'x=2; y=a'; b $x`:           "eval 'x=2; y=a'; b 2",
 		`x=1; eval 'x=2; a' && b $x`:           "+eval 'x=2; a'; >a; b 2",
 		`x=1; eval 'x=2 y=~a x=1'; b $x`:       "eval 'x=2 y=~a x=1'; ?b '$x'",
+		`x=1; eval 'ZLE_RPROMPT_INDENT=a'; b`:  "+eval ZLE_RPROMPT_INDENT=a; ?>ZLE_RPROMPT_INDENT=a; ?b",
 		`x=1; eval 'status=1; x=2'; b $x`:      "eval 'status=1; x=2'; ?b '$x'",
 		`x=1; eval 'x=2' && b $x`:              "eval x=2; b 2",
 		`eval 'cd sub || exit'; b`:             "+eval 'cd sub || exit'; >cd sub; >exit; b @W,W/sub",

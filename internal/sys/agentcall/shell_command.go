@@ -41,6 +41,7 @@ func (l *line) call(n *syntax.CallExpr, at frame, s state) outcome {
 	first := len(l.parts)
 	for _, word := range n.Args {
 		s = l.prepare(word, at, s)
+		at.expands = at.expands || strings.Contains(at.source(word), "$")
 	}
 	at = at.receiving(l.parts[first:])
 	var out outcome
@@ -146,7 +147,7 @@ func (l *line) builtin(name string, args []value, at frame, s state) outcome {
 			later := s.atExit(at.text)
 			later.lost, at.wrapped, at.pathsFrom = true, true, nil
 			defer l.contain(len(l.abandoned))
-			l.script(args[0], at, later)
+			l.script(s.withScratchFiles(args[0]), at, later)
 			s.unsure = s.unsure || len(args) > 2 || args[1].text != "EXIT"
 		}
 	}

@@ -67,7 +67,7 @@ func arithmeticValue(word *syntax.Word, s state) value {
 // calculation follows an expression whose error only makes its own command fail, perhaps before it has assigned.
 func (l *line) calculation(x syntax.ArithmExpr, at frame, s state) state {
 	after := l.arithmetic(x, at, s)
-	if during := s.or(after); (evaluation{state: during, zsh: true}).mayFail(x) {
+	if during := s.or(after); (evaluation{state: during, text: at.text, zsh: true}).mayFail(x) {
 		return during
 	}
 	return after
@@ -76,7 +76,7 @@ func (l *line) calculation(x syntax.ArithmExpr, at frame, s state) state {
 // substituted follows the expression in $(( )), whose error makes bash abandon the line.
 func (l *line) substituted(x syntax.ArithmExpr, at frame, s state) state {
 	after := l.arithmetic(x, at, s)
-	if during := s.or(after); (evaluation{state: during}).mayFail(x) {
+	if during := s.or(after); (evaluation{state: during, text: at.text}).mayFail(x) {
 		l.mayAbandon(during)
 	}
 	return after

@@ -22,8 +22,9 @@ var (
 
 // evaluation is the setting in which a shell evaluates an expression.
 type evaluation struct {
-	state state // it holds both before and after the expression's own assignments
-	zsh   bool  // an error of zsh counts too, and not only one of bash
+	state state  // it holds both before and after the expression's own assignments
+	text  string // the script that it is in
+	zsh   bool   // an error of zsh counts too, and not only one of bash
 }
 
 // mayFail reports whether the shell may stop with an error.
@@ -40,7 +41,7 @@ func (e evaluation) mayFail(x syntax.ArithmExpr) bool {
 	case *syntax.Word:
 		v := arithmeticValue(n, e.state)
 		// An empty $NAME leaves an operator without its operand. zsh may join the sign of a negative one to an operator.
-		breaks := e.pasted(n) && (v.is == numberOrEmpty || e.zsh && !listed("$? $# $$ $RANDOM $SECONDS", v.text))
+		breaks := e.pasted(n) && (v.is == numberOrEmpty || e.zsh && !listed(numberNames+" #", strings.TrimPrefix(v.text, "$")))
 		return !v.numeric() || v.asNumber() == digits || breaks
 	}
 	return true
@@ -58,10 +59,12 @@ func (e evaluation) operatorMayFail(n *syntax.BinaryArithm) bool {
 		return !known || exponent < 0
 	case syntax.Sub: // with a negative n, bash reads a-$n as a-- and a number
 		first, isWord := firstOperand(n.Y).(*syntax.Word)
-		return isWord && e.pasted(first) && first.Pos().Offset() == n.OpPos.Offset()+1 && mayEndInName(n.X)
+		return isWord && e.pasted(first) && mayEndInName(n.X) && !strings.HasPrefix(e.after(n.OpPos), "- ")
 	}
 	return false
 }
+
+func (e evaluation) after(pos syntax.Pos) string { return e.text[min(int(pos.Offset()), len(e.text)):] }
 
 // pasted reports whether a word is $NAME with an unknown text, which becomes part of the expression.
 func (e evaluation) pasted(word *syntax.Word) bool {

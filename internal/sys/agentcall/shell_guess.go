@@ -36,6 +36,14 @@ func (l *line) rememberArray(a *syntax.Assign, at frame, s state) {
 	l.arrays[a.Name.Value] = all[max(0, len(all)-maxArrays):]
 }
 
+// hintElements gives an array that has just been assigned the patterns of its elements.
+func (l *line) hintElements(a *syntax.Assign, s state) state {
+	if all := l.arrays[a.Name.Value]; a.Array != nil && len(all) > 0 {
+		s.hints = s.hints.with(a.Name.Value, s.hints.patterns(all[len(all)-1]...)...)
+	}
+	return s
+}
+
 var wholeArray = lazyregexp.New(`^"?\$\{(\w+)\[[@*]\]\}"?$`)
 
 // withArrays adds the commands that a call becomes with the values that the line has given to its arrays.
@@ -171,8 +179,28 @@ func (s state) atExit(script string) state {
 	})
 }
 
+// endsName keeps an option or a path in one piece, so that mktemp -d does not count as setting d.
 func endsName(r rune) bool {
-	return r != '$' && r != '_' && (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z')
+	return !strings.ContainsRune("$_-/.", r) && (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z')
+}
+
+// quotedVariable matches a variable that is a whole word of a script, once the shell has put its value there.
+var quotedVariable = lazyregexp.New(` '?\$(\w+|\{\w+\})'?( |;|$)`)
+
+// withScratchFiles puts paths that stand for the names from mktemp into a script, as in trap "rm -r $T" EXIT,
+// if nothing else in it is unknown. The command that has the script stays opaque.
+func (s state) withScratchFiles(script value) value {
+	text := quotedVariable.ReplaceAllStringFunc(script.text, func(word string) string {
+		variable := strings.Trim(word, " ;'")
+		if v, ok := s.scratchVariable(variable); ok {
+			return strings.Replace(word, variable, v.path(), 1)
+		}
+		return word
+	})
+	if script.is != produced || text == script.text || strings.ContainsAny(text, "$`") {
+		return script
+	}
+	return value{text: text}
 }
 
 // path is the file that a value names. For a name from mktemp, it is one that stands for it.

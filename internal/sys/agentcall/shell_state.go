@@ -86,7 +86,7 @@ type state struct {
 	dirs        []string // where it may be, as cd spells them; none on another machine or in a container
 	lost        bool     // it may also be in another directory
 	unsure      bool     // something has happened that may change how later commands are read
-	vague       bool     // it is [state.doubtful], but its directories and exact values still hold
+	vague       bool     // it is [state.doubtful], but its directories still hold
 	ended       bool     // it has exited
 	variables   map[string]value
 	environment []setting
@@ -272,8 +272,8 @@ func (s state) confused() state {
 	return s
 }
 
-// afterEvaluation is the state after a text has been evaluated as arithmetic. That can assign any variable and
-// run commands, but only in subshells.
+// afterEvaluation is the state after a text has been evaluated as arithmetic. That can assign any variable, skip
+// later assignments with an error, and run commands, but only in subshells.
 func (s state) afterEvaluation() state {
 	s.vague = true
 	return s.forgetful()

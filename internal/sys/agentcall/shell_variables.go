@@ -28,13 +28,16 @@ const (
 		NODE_* PYTHON* GOFLAGS GOPATH GOROOT XDG_*`
 	// specialNames mean something to bash or zsh: they steer it, are computed, or evaluate what is assigned.
 	specialNames = `_ IFS CDPATH cdpath PWD OLDPWD DIRSTACK dirstack GLOBIGNORE GLOBSORT EXECIGNORE POSIXLY_CORRECT ENV BASH*
-		SHELLOPTS ZSH_* ZDOTDIR zsh_* PS1 PS2 PS3 PS4 PROMPT* prompt NULLCMD READNULLCMD ARGV0 ARGC argv STTY TMPPREFIX
+		SHELLOPTS ZSH_* ZLE_RPROMPT_INDENT ZDOTDIR zsh_* PS1 PS2 PS3 PS4 PROMPT* prompt NULLCMD READNULLCMD ARGV0 ARGC argv STTY TMPPREFIX
 		FPATH fpath MODULE_PATH module_path manpath mailpath fignore psvar watch signals HIST* histchars SAVEHIST
 		RANDOM SRANDOM SECONDS EPOCH* LINENO OPTIND OPTARG PPID UID EUID GID EGID USERNAME GROUPS FUNCNAME FUNCNEST SHLVL
 		COLUMNS LINES MAILCHECK KEYTIMEOUT LISTMAX TMOUT ERRNO TTYIDLE TRY_BLOCK_* KEYBOARD_HACK PIPESTATUS pipestatus
 		options commands functions functions_source aliases galiases saliases builtins reswords parameters modules dis_*
 		nameddirs userdirs usergroups history historywords jobdirs jobstates jobtexts funcstack functrace widgets keymaps
-		chpwd_functions precmd_functions preexec_functions zshexit_functions`
+		chpwd_functions precmd_functions preexec_functions zshexit_functions
+		funcfiletrace funcsourcetrace patchars termcap terminfo`
+	// numberNames always have a number that is not negative.
+	numberNames = `? $ RANDOM SECONDS`
 	// resultNames are set by the shell as a side effect, so an assignment to them does not last.
 	resultNames = `status REPLY reply MATCH match MBEGIN MEND mbegin mend`
 )
@@ -136,7 +139,7 @@ func (l *line) assignments(all []*syntax.Assign, at frame, s state) state {
 			l.mayFailEval(s)
 		}
 		s = l.prepare(a, at, s)
-		s = l.assign(a.Name.Value, l.assigned(a, at, s), false, at, s)
+		s = l.hintElements(a, l.assign(a.Name.Value, l.assigned(a, at, s), false, at, s))
 	}
 	return s
 }
@@ -184,7 +187,7 @@ func (l *line) declaration(n *syntax.DeclClause, at frame, s state) state {
 		if local {
 			l.locals = append(l.locals, a.Name.Value)
 		}
-		s = l.assign(a.Name.Value, v, export, at, s)
+		s = l.hintElements(a, l.assign(a.Name.Value, v, export, at, s))
 	}
 	if !followed {
 		l.doubt(at.source(n), at)
@@ -203,7 +206,7 @@ func (s state) lookup(name string) value {
 	switch {
 	case name == "PWD":
 		return s.workingDirectory()
-	case name == "#" && !set, listed("? $ RANDOM SECONDS", name):
+	case name == "#" && !set, listed(numberNames, name):
 		v.is = number
 	case listed("! PIPESTATUS pipestatus", name):
 		v.is = numberOrEmpty

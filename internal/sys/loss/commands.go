@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/places"
@@ -52,7 +51,8 @@ func (e examiner) ofCommand(parts []agentcall.Part) survey {
 
 // replacesPath reports whether an assignment sets PATH without keeping the installed programs in it.
 func replacesPath(set string) bool {
-	return strings.HasPrefix(set, "PATH=") && !strings.Contains(set, "$PATH") && !strings.Contains(set, "${PATH}")
+	list, isPath := strings.CutPrefix(set, "PATH=")
+	return isPath && !slices.ContainsFunc(strings.Split(list, ":"), func(dir string) bool { return among(dir, "$PATH ${PATH}") })
 }
 
 // replaced lists the files to which a command gives other content, as it spells them.
@@ -239,14 +239,18 @@ func (e examiner) ofCopy(dir string, p agentcall.Part, targets []string) (found 
 	return found
 }
 
-// deletingFind returns the find whose files the last part deletes, by -delete, -exec rm or xargs rm.
+// deletingFind returns the find whose files the last part deletes or replaces, as by -delete, -exec rm or xargs rm.
 func deletingFind(parts []agentcall.Part) (agentcall.Part, bool) {
 	n := len(parts) - 1
 	about := agentcall.About(parts[n])
 	if about.Command.Found != nil {
 		return parts[n], slices.Contains(parts[n].Words, "-delete")
 	}
-	if n == 0 || parts[n].Words[0] != "rm" || !about.Wrapped || !slices.Equal(about.Command.Written, []string{"{}"}) {
+	removed := about.Command.Written
+	if parts[n].Words[0] != "rm" {
+		removed = replaced(parts[n])
+	}
+	if n == 0 || !about.Wrapped || !slices.Equal(removed, []string{"{}"}) {
 		return agentcall.Part{}, false
 	}
 	if n > 1 && about.Piped && slices.Index(parts[n-1].Words, "xargs") == 0 {
@@ -286,26 +290,4 @@ func mayMatch(globs []string, name string) bool {
 		matches, _ := filepath.Match(strings.ToLower(strings.ReplaceAll(glob, "[!", "[^")), strings.ToLower(name))
 		return matches
 	})
-}
-
-// writesFile matches code that replaces a file, and has the file's name in one of its groups.
-var writesFile = lazyregexp.New(`\bopen\(\s*['"]([^'"\n]+)['"]\s*,\s*(?:mode\s*=\s*)?['"]w|` +
-	`\b(?:writeFile(?:Sync)?|File\.write|to_csv)\(\s*['"]([^'"\n]+)['"]\s*[,)]|\bPath\(['"]([^'"\n]+)['"]\)\.write_`)
-
-// ofCode takes code that names a file again to read it first, and so to edit it.
-func (e examiner) ofCode(dir string, p agentcall.Part) (found survey) {
-	about := agentcall.About(p)
-	code := e.texts[about.Program]
-	if agentcall.Interpreter(p.Words[0]) {
-		code = strings.Join(p.Words, " ") + about.Input
-	}
-	for _, match := range writesFile.FindAllStringSubmatch(code, maxListed) {
-		name := strings.Join(match[1:], "")
-		if file := protect.Resolve(dir, name)[0]; strings.Count(code, name) == 1 {
-			found.add(e.replace("", file))
-		} else {
-			e.edit("", file)
-		}
-	}
-	return found
 }

@@ -33,6 +33,7 @@ type Findings struct {
 	privacy Privacy
 
 	lost     map[string]toolcall.Loss // by file
+	isWork   map[string]bool          // by each file that has matched an unknown name
 	versions versions
 	scripts  []toolcall.Script
 	texts    map[string]string // of those scripts, by file
@@ -57,6 +58,7 @@ type Findings struct {
 func newFindings(call agentcall.Call, s *stock, privacy Privacy) *Findings {
 	return &Findings{
 		call: call, stock: s, privacy: privacy, texts: map[string]string{}, lost: map[string]toolcall.Loss{}, versions: versions{},
+		isWork: map[string]bool{},
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/sys/git"
+	"github.com/deliberd/deliberd/internal/sys/places"
 )
 
 type tree struct {
@@ -27,7 +28,7 @@ type tree struct {
 	committed blobs
 	merged    blobs           // what the last merge wrote, with its conflict markers
 	changed   map[string]bool // the files that differ from the index
-	unsaved   []string        // those and the untracked ones that are not ignored, as paths
+	unsaved   []string        // see [tree.differing]
 }
 
 type indexed struct {
@@ -99,11 +100,13 @@ func (t *tree) unchanged(ctx context.Context, file string) bool {
 	return !t.changed[name]
 }
 
-// differing lists the files that are changed or untracked, without the ignored ones.
+// differing lists the files that are changed or untracked, without ignored files, dependencies and caches.
 func (t *tree) differing(ctx context.Context) []string {
 	if t.unsaved == nil {
 		names := t.ask(ctx, "", "ls-files", "-z", "--modified", "--others", "--exclude-standard")
-		t.unsaved = append([]string{}, t.files(names)...)
+		t.unsaved = slices.DeleteFunc(append([]string{}, t.files(names)...), func(file string) bool {
+			return !t.tracks(file) && places.Cached(namesIn(t.root, file))
+		})
 	}
 	return t.unsaved
 }

@@ -1,6 +1,10 @@
 package loss
 
-import "testing"
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
 
 func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 	d := newDesk(t)
@@ -8,36 +12,45 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	for want, lines := range map[string][]string{
 		"": {
-			`make > "$LOG"`, `make > "$TMPDIR/notes.md"`, `make > /tmp/out.$$`, `make > "${TMPDIR:-/tmp}/$(date).md"`,
+			`make > "$LOG"`, `make > "$TMPDIR/notes.md"`, `make > /tmp/out.$$`, `make > "${TMPDIR:-/tmp}/$(whoami).md"`,
 			`L=run-$(date +%s).txt; export L; make 2>&1 | tee "$L"`, `d=$(mktemp -d -p .); cp clean.go "$d/notes.md"`,
-			`d=$(mktemp -d 2>/dev/null || mktemp -d -t x); make > "$d/$(date)"`, `f=$(mktemp); make > "$f"; make | tee "$f"`,
-			`OUT=clean.go; source env.sh; make > $OUT`, `OUT=notes.md; OUT=$(date).txt; make > "$OUT"`,
+			`d=$(mktemp -d 2>/dev/null || mktemp -d -t x); make > "$d/$(whoami)"`, `f=$(mktemp); make > "$f"; make | tee "$f"`,
+			`OUT=clean.go; source env.sh; make > $OUT`, `OUT=notes.md; OUT=$(whoami).txt; make > "$OUT"`,
 			`if make; then O=/dev/null; else O=build.txt; fi; make > "$O"`, `D=docs; source env.sh; cp clean.go "$D"`,
 			`ls | while read f; do cat "$f" > "$f.new"; make >> "$f"; make | tee -a "$f"; cp -n clean.go "$f"; done`,
 			`ls | while read f; do mv "$f" "$f.old"; sed -i s/a/b/ "$f"; sort -o "$f" "$f"; done`,
-			`echo x > "$(git rev-parse --show-toplevel)/clean.go"`, `echo x > "$(date)/debug.log"`, `echo x > 'src/$(a)'`,
+			`echo x > "$(git rev-parse --show-toplevel)/clean.go"`, `echo x > "$(whoami)/debug.log"`, `echo x > 'src/$(a)'`,
 			`show() { cat "$1"; }; save() { make > "$1"; }; show notes.md; save $OUT`, `(OUT=notes.md); make > "$OUT"`,
-			`ls | xargs -I{} cp {} {}.new`, `make > "dist/$(date)"`, `make > "$(date).txt"`, `make > "${1%.c}"`,
+			`ls | xargs -I{} cp {} {}.new`, `make > "dist/$(whoami)"`, `make > "$(whoami).txt"`, `make > "${1%.c}"`,
+			`for f in src/c{1..40}.go; do mv "$f.tmp" "$f"; done`, `for f in {1..40}.go; do make > "${f%.go}.txt"; done`,
+			`for a in x y z $(ls); do for b in 1 2 3 $(ls); do make > "/tmp/$a-$b"; done; done`,
+			`o=(a.txt b.txt); for f in "${o[@]}"; do make > "$f"; done; make > "${o[1]}"`, `f=notes.md; cp $f "${f/no/}"`,
+			`f=notes.md; cp $f "${f:1}"`, `make > "$(date +%F).md"`, `for i in $(seq 2); do make > "$i.md"; done`,
+			`echo > "$(tty)"`, `cp notes.md "$(whoami)/"`, `find dist -name '*.js' -exec truncate -s 0 {} \;`,
 		},
 		"destroy notes.md": {
 			`OUT=notes.md; source .venv/bin/activate; make test > $OUT`, `make > "${OUT:-notes.md}"`, `make > "${OUT:="notes.md"}"`,
 			`if make; then O=/dev/null; else O=notes.md; fi; make | tee "$O"`, `N=notes; . env.sh; dd of="${N:?}.md"`,
 			`O=notes.md; y=$((1/0)); O=clean.go` + "\n" + `curl -o "$O" http://localhost/`,
 			`O=../notes.md; source env.sh; cd src && cp clean.go "$O"`, `for f in notes.md $MORE; do make > "$f"; done`,
+			`o=(a.txt notes.md); make > "${o[1]}"`, `f=nodes.md; cp clean.go "${f/d/t}"`, `f=nxoxtes.md; make > "${f//x}"`,
+			`make > "notes$NONE.md"`, `f=notes.txt; . env.sh; make > "${f%.*}.md"`, `find . -name 'no*.md' -exec cp clean.go {} \;`,
 		},
 		"destroy docs/Bücher.md": {`make > "$DOCS/Bücher.md"`, `D=link; . env.sh; mv clean.go "$D/Bücher.md"`},
 		"destroy": {
 			`git ls-files | while read f; do sed s/a/b/ "$f" > "$f"; done`, `for f in $(ls); do make > "${f%.txt}.md"; done`,
-			`echo x > "$(git rev-parse --show-toplevel)/src/edited.go"`, `make | sudo tee "src/$(date)"`,
-			`save() { make > "$1"; }; save "link/$(date)"`, `ls | xargs -I{} cp clean.go {}`, `ln -sf clean.go "$(date)"`,
-			`find . -name '*.md' -exec sh -c 'echo > {}' \;`, `f=$(ls); mv clean.go "$f"`, "make > `date`ed`date`.go",
+			`echo x > "$(git rev-parse --show-toplevel)/src/edited.go"`, `make | sudo tee "src/$(whoami)"`,
+			`save() { make > "$1"; }; save "link/$(whoami)"`, `ls | xargs -I{} cp clean.go {}`, `ln -sf clean.go "$(whoami)"`,
+			`find . -name '*.md' -exec sh -c 'echo > {}' \;`, `f=$(ls); mv clean.go "$f"`, `f=$(ls); make > "${f:1}"`,
+			`for f in **/*.go; do make > "$f"; done`, `for f in src/{1..40}.go src/edited.go; do make > "$f"; done`,
+			"make > `whoami`ed`whoami`.go",
 		},
 	} {
 		for _, line := range lines {
 			d.expect(shell(line), want)
 		}
 	}
-	_, change := d.expect(shell(`rm notes.md; make > "src/$(date)"`), "destroy notes.md")
+	_, change := d.expect(shell(`rm notes.md; make > "src/$(whoami)"`), "destroy notes.md")
 	if !change.MayLoseMore {
 		t.Error("the list of lost files counts as complete")
 	}
@@ -46,11 +59,27 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 func TestAnUnknownNameMayMatchTheRunsOwnWork(t *testing.T) {
 	d := newDesk(t)
 	d.run("echo 1 > run1.csv")
-	d.expect(shell(`make > "run$(date).csv"`), "")
+	d.expect(shell(`make > "run$(whoami).csv"`), "")
 	d.Write("app/run2.csv", "a person's results\n")
-	approved, _ := d.expect(shell(`make > "run$(date).csv"`), "destroy")
+	approved, _ := d.expect(shell(`make > "run$(whoami).csv"`), "destroy")
 	approved.Passed(t.Context())
 	d.expect(shell("rm run2.csv"), "destroy run2.csv")
+}
+
+func TestManyMatchesOfAnUnknownNameLeaveTimeForTheOtherParts(t *testing.T) {
+	d := newDesk(t)
+	d.Write("app/.gitignore", "")
+	for i := range maxMatched + 1 {
+		d.Write(fmt.Sprintf("app/node_modules/%d.cached", i), "x")
+		d.Write(fmt.Sprintf("app/empty/%d.empty", i), "")
+	}
+	d.expect(shell(`make > "$(whoami).cached"; make > "$(whoami)1.empty"`), "")
+	found, _ := d.expect(shell(strings.Repeat(`make > "$(whoami)1.empty"; make > "$(whoami).empty"; `, 20)+"ls > notes.md"),
+		"destroy notes.md")
+	if found.stock.entries > maxMatched {
+		t.Errorf("%d files were examined", found.stock.entries)
+	}
+	d.expect(shell(`make > "$(whoami).empty"`), "destroy")
 }
 
 func TestGitAnswersForLiteralWordsInALineThatIsNotParsed(t *testing.T) {
@@ -64,10 +93,12 @@ func TestGitAnswersForLiteralWordsInALineThatIsNotParsed(t *testing.T) {
 		d.expect(shell(before+"; rm -rf dist notes.md"), "destroy notes.md")
 	}
 	for _, before := range []string{
-		"export PATH=bin", "$CMD", `cd "$(date)"`, "SECONDS=$A", "IFS=,", "shopt -s dotglob", "((A)); cd .", "export GIT_DIR=$A",
+		"export PATH=bin", "$CMD", `cd "$(whoami)"`, "SECONDS=$A", "IFS=,", "shopt -s dotglob", "((A)); cd .", "export GIT_DIR=$A",
+		"export PATH=$PATH_OLD",
 	} {
 		d.expect(shell(before+"; rm clean.go"), "destroy")
 	}
 	d.expect(shell("f=clean.go; ((A)); rm $f"), "destroy")
+	d.expect(shell("f=notes.md; y=${f:1:-50}; f=clean.go\nrm $f"), "destroy") // bash skips the second assignment
 	d.expect(tool("PowerShell", "command", "rm clean.go"), "destroy")
 }

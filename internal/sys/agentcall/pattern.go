@@ -1,0 +1,77 @@
+package agentcall
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/sys/protect"
+)
+
+const (
+	maxPatterns = 8   // of one word
+	maxPattern  = 512 // bytes
+)
+
+// Pattern is a text with gaps, which stand for what is only known when a line runs.
+type Pattern string
+
+const (
+	gap       = "\x00" // any text
+	numberGap = "\x01" // a number or a date, which begins with a digit and has no slash
+	gaps      = gap + numberGap
+)
+
+// Known reports whether a pattern has no gap.
+func (p Pattern) Known() bool { return !strings.ContainsAny(string(p), gaps) }
+
+// start is the text before the first gap.
+func (p Pattern) start() string { return string(p[:strings.IndexAny(string(p)+gap, gaps)]) }
+
+// end is the text after the last gap.
+func (p Pattern) end() string { return string(p[strings.LastIndexAny(string(p), gaps)+1:]) }
+
+// Dir is the directory below which all matches are. It is empty if the pattern does not begin with one.
+func (p Pattern) Dir() string {
+	dir, _ := filepath.Split(p.start())
+	return dir
+}
+
+// In makes the pattern of a file absolute and without links, as far as its start is known.
+func (p Pattern) In(dir string) Pattern {
+	if p.Known() {
+		return Pattern(protect.Resolve(dir, string(p))[0])
+	} else if strings.HasPrefix(string(p), gap) { // it may be an absolute path
+		return p
+	}
+	return Pattern(filepath.Join(protect.Resolve(dir, p.Dir()+".")[0], string(p[len(p.Dir()):])))
+}
+
+// Matching returns the texts that fit the pattern.
+func (p Pattern) Matching(texts []string) []string {
+	quoted := regexp.QuoteMeta(strings.ToValidUTF8(string(p), gap))
+	expression, err := regexp.Compile(`(?s)^` + strings.NewReplacer(gap, ".*", numberGap, `\d[^/]*`).Replace(quoted) + "$")
+	return slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return err == nil && !expression.MatchString(text) })
+}
+
+// fewPatterns drops repeated patterns. Of too many or too long ones, it keeps their common start and end.
+func fewPatterns(all []Pattern) []Pattern {
+	all = slices.Compact(slices.Sorted(slices.Values(all)))
+	if len(all) <= maxPatterns && !slices.ContainsFunc(all, func(p Pattern) bool { return len(p) > maxPattern }) {
+		return all
+	}
+	start, end := all[0].start(), all[0].end()
+	start, end = start[:min(len(start), maxPattern/3)], end[max(0, len(end)-maxPattern/3):]
+	for _, p := range all {
+		for !strings.HasPrefix(string(p), start) {
+			start = start[:len(start)-1]
+		}
+	}
+	for _, p := range all {
+		for !strings.HasSuffix(string(p[len(start):]), end) {
+			end = end[1:]
+		}
+	}
+	return []Pattern{Pattern(start + gap + end)}
+}

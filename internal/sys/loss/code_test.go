@@ -1,0 +1,25 @@
+package loss
+
+import "testing"
+
+func TestTheUsualCallsOfCodeDestroyAFileWithALiteralName(t *testing.T) {
+	d := newDesk(t)
+	for want, calls := range map[string][]string{
+		"destroy notes.md": {
+			`Path('notes.md').unlink()`, `Path('notes.md').exists() and Path('notes.md').unlink(missing_ok=True)`,
+			`Path('notes.md').open('w')`, `open('notes.md', encoding='utf-8', mode='w')`, `open('notes.md', mode='wb')`,
+			`shutil.copy('clean.go', 'notes.md')`, `shutil.copyfile(source, 'notes.md')`, `shutil.move('a', 'notes.md')`,
+			`os.replace('a', 'notes.md')`, `fs.createWriteStream('notes.md')`, `fs.copyFileSync('a', 'notes.md')`,
+			`fs.renameSync('a', 'notes.md')`, `Path('notes.md').write_text('')`, `fs.writeFileSync('notes.md', '')`,
+		},
+		"": {
+			`Path('clean.go').unlink()`, `Path('link').unlink()`, `Path('notes.md').open()`, `open('notes.md', encoding='windows-1252')`,
+			`open('notes.md', 'a')`, `shutil.copy('notes.md', 'other.md')`, `shutil.copy('clean.go', 'docs')`,
+			`fs.createWriteStream('notes.md', {flags: 'a'})`, `text.replace('a', 'notes.md')`,
+		},
+	} {
+		for _, call := range calls {
+			d.expect(shell(`python3 -c "`+call+`"`), want)
+		}
+	}
+}

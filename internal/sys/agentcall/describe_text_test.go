@@ -100,7 +100,7 @@ func TestANameFromMktempIsScratch(t *testing.T) {
 		0: {
 			`T=$(mktemp -d); cd $T; rm -rf "$T"`, `T="$(mktemp -t x.XXXX)" && rm -f ${T}`,
 			`T=$(mktemp -d); trap 'rm -rf "$T"' EXIT; ls "$T"`,
-			`d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; ls a.d b/d`, `d=$(mktemp -d); trap "rm -rf $d" EXIT; d=src`,
+			`d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; ls a.d b/d`, `d=$(mktemp -d); trap "rm -rf $d" EXIT`,
 			`d=$(mktemp -d); trap "rm -rf '${d}'; echo done" EXIT`,
 		},
 		effects.Destroy: {
@@ -108,6 +108,7 @@ func TestANameFromMktempIsScratch(t *testing.T) {
 			`T=$(mktemp -d); x && T=src; rm -rf "$T"`, `T=$(mktemp -d)/..; rm -rf "$T"`, `T=$(mktemp -d); T+=/..; rm -rf "$T"`,
 			`T=$(mktemp -d || pwd); rm -rf "$T"`, `T=$(mktemp -d); find $T -delete`, `mktemp() { pwd; }; T=$(mktemp); rm -r "$T"`,
 			`T=$(mktemp -d); trap 'rm -rf "$T"' EXIT; T=src`, `d=$(mktemp -d); trap "rm -rf $d/src" EXIT`,
+			`d=$(mktemp -d); trap "find $d -delete" EXIT`, `d=$(mktemp -d); trap "rm -rf \$d" EXIT; d=src`,
 			`d=$(ls); trap "rm -rf $d" EXIT`, `d=$(mktemp -d); e=$(ls); trap "rm -rf $d x$e" EXIT`,
 			`T=$(mktemp -d); . ./a; rm -rf "$T"`,
 		},

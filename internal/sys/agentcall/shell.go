@@ -190,6 +190,7 @@ func (l *line) script(text value, at frame, s state) outcome {
 	if at.text, at.depth, at.shared = text.text, at.depth+1, true; !l.spend(len(text.text)) {
 		return either(s)
 	}
+	at.expands = at.expands || s.vague // the script's text may have come from one
 	file, sure := parseScript(at)
 	return l.file(file, sure && text.is == exact, at, s)
 }

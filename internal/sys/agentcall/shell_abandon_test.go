@@ -163,6 +163,10 @@ func TestArithmeticThatFailsAssignsNothing(t *testing.T) {
 		`x=a; n=08; a && n=1; ((x=n)); sleep $x`:       "a; ?sleep '$x'",
 		`x=a; n=1; a && n=08; ((x=n)); sleep $x`:       "a; ?sleep '$x'",
 		`x=a; n=1; a && n=07; ((x=n)); sleep $x`:       "a; sleep '$x'",
+		`x=a; ((x=1/1&2)); sleep $x`:                   "?sleep '$x'",
+		`x=a; ((x=1+2**1<<63)); sleep $x`:              "?sleep '$x'",
+		`x=a; ((x=(4/2)&1)); sleep $x`:                 "sleep '$x'",
+		`x=a; n=5; ((x=$#-n)); sleep $x`:               "?sleep '$x'",
 		`x=a; n=$((0-1)); ((x=5-$n)); sleep $x`:        "?sleep '$x'",
 		`x=1; ((x=x+1)); sleep $x`:                     "sleep '$x'",
 	})

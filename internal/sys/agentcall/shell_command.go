@@ -147,7 +147,7 @@ func (l *line) builtin(name string, args []value, at frame, s state) outcome {
 			later := s.atExit(at.text)
 			later.lost, at.wrapped, at.pathsFrom = true, true, nil
 			defer l.contain(len(l.abandoned))
-			l.script(s.withScratchFiles(args[0]), at, later)
+			l.script(later.withScratchVariables(args[0]), at, later)
 			s.unsure = s.unsure || len(args) > 2 || args[1].text != "EXIT"
 		}
 	}

@@ -25,6 +25,7 @@ func (l *line) arithmetic(x syntax.ArithmExpr, at frame, s state) state {
 			}
 		}
 		s = l.assign(name, v, false, at, s)
+		s.hints = s.hints.with(name, numberGap)
 	}
 	return s
 }

@@ -41,7 +41,7 @@ func (e evaluation) mayFail(x syntax.ArithmExpr) bool {
 	case *syntax.Word:
 		v := arithmeticValue(n, e.state)
 		// An empty $NAME leaves an operator without its operand. zsh may join the sign of a negative one to an operator.
-		breaks := e.pasted(n) && (v.is == numberOrEmpty || e.zsh && !listed(numberNames+" #", strings.TrimPrefix(v.text, "$")))
+		breaks := e.pasted(n) && (v.is == numberOrEmpty || e.zsh && !listed(numberNames, strings.TrimPrefix(v.text, "$")))
 		return !v.numeric() || v.asNumber() == digits || breaks
 	}
 	return true
@@ -57,6 +57,8 @@ func (e evaluation) operatorMayFail(n *syntax.BinaryArithm) bool {
 	case syntax.Pow:
 		exponent, known := e.constant(n.Y)
 		return !known || exponent < 0
+	case syntax.And, syntax.Or, syntax.Xor, syntax.Shl, syntax.Shr: // zsh applies them first, and so reads 1/1&2 as 1/0
+		return e.zsh && (dividesOrRaises(n.X) || dividesOrRaises(n.Y))
 	case syntax.Sub: // with a negative n, bash reads a-$n as a-- and a number
 		first, isWord := firstOperand(n.Y).(*syntax.Word)
 		return isWord && e.pasted(first) && mayEndInName(n.X) && !strings.HasPrefix(e.after(n.OpPos), "- ")
@@ -69,6 +71,11 @@ func (e evaluation) after(pos syntax.Pos) string { return e.text[min(int(pos.Off
 // pasted reports whether a word is $NAME with an unknown text, which becomes part of the expression.
 func (e evaluation) pasted(word *syntax.Word) bool {
 	return word.Lit() == "" && arithmeticValue(word, e.state).is != exact
+}
+
+func dividesOrRaises(x syntax.ArithmExpr) bool {
+	n, ok := x.(*syntax.BinaryArithm)
+	return ok && (n.Op == syntax.Quo || n.Op == syntax.Rem || n.Op == syntax.Pow || dividesOrRaises(n.X) || dividesOrRaises(n.Y))
 }
 
 func firstOperand(x syntax.ArithmExpr) syntax.ArithmExpr {

@@ -185,19 +185,22 @@ func endsName(r rune) bool {
 }
 
 // quotedVariable matches a variable that is a whole word of a script, once the shell has put its value there.
-var quotedVariable = lazyregexp.New(` '?\$(\w+|\{\w+\})'?( |;|$)`)
+var quotedVariable = lazyregexp.New(` (\$\w+|\$\{\w+\}|'\$\w+'|'\$\{\w+\}')( |;|$)`)
 
-// withScratchFiles puts paths that stand for the names from mktemp into a script, as in trap "rm -r $T" EXIT,
-// if nothing else in it is unknown. The command that has the script stays opaque.
-func (s state) withScratchFiles(script value) value {
+// withScratchVariables makes a script exact if only names from mktemp are unknown in it, as in trap "rm -r $T" EXIT.
+// They stay variables, so the state must be the one in which the script runs.
+func (s state) withScratchVariables(script value) value {
+	if script.is != produced || !strings.Contains(script.text, "$") {
+		return script
+	}
+	unknown := strings.Count(script.text, "$") + strings.Count(script.text, "`")
 	text := quotedVariable.ReplaceAllStringFunc(script.text, func(word string) string {
-		variable := strings.Trim(word, " ;'")
-		if v, ok := s.scratchVariable(variable); ok {
-			return strings.Replace(word, variable, v.path(), 1)
+		if _, ok := s.scratchVariable(strings.Trim(word, " ;'")); ok {
+			unknown--
 		}
-		return word
+		return strings.ReplaceAll(word, "'", `"`)
 	})
-	if script.is != produced || text == script.text || strings.ContainsAny(text, "$`") {
+	if unknown > 0 {
 		return script
 	}
 	return value{text: text}

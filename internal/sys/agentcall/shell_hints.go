@@ -3,11 +3,13 @@ package agentcall
 import (
 	"maps"
 	"os"
-	"path/filepath"
+	"path"
 	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // A word that is not exact still says something: its literal pieces, and what the line has last assigned to its
@@ -46,8 +48,11 @@ func (h hints) or(other hints) hints {
 	}
 	all := hints{}
 	maps.Copy(all, h)
-	for name, patterns := range other {
-		all[name] = fewPatterns(slices.Concat(h[name], patterns))
+	maps.Copy(all, other)
+	for name := range all {
+		if !slices.Equal(h[name], other[name]) {
+			all[name] = fewPatterns(slices.Concat(h.ofVariable(name), other.ofVariable(name)))
+		}
 	}
 	return all
 }
@@ -57,11 +62,25 @@ func (h hints) patterns(values ...value) (all []Pattern) {
 	for _, v := range values {
 		if v.is == exact || len(v.text) > maxPattern {
 			all = append(all, Pattern(v.text))
-		} else if word, err := syntax.NewParser().Document(strings.NewReader(v.text)); err == nil && word != nil {
+		} else if word := parseSpelled(v.text); word != nil {
 			all = append(all, h.ofParts(word.Parts)...)
 		}
 	}
 	return fewPatterns(all)
+}
+
+// shortModifiers matches zsh's $f:r, which the parser only knows in braces.
+var shortModifiers = lazyregexp.New(`\$(\w+(:[htre])+)`)
+
+// parseSpelled reads the text of a value that is not exact. It tries zsh first, because bash takes ${f:r} for a slice.
+func parseSpelled(text string) *syntax.Word {
+	text = shortModifiers.ReplaceAllString(text, "$${$1}")
+	for _, language := range []syntax.LangVariant{syntax.LangZsh, syntax.LangBash} {
+		if word, err := syntax.NewParser(syntax.Variant(language)).Document(strings.NewReader(text)); err == nil {
+			return word
+		}
+	}
+	return nil
 }
 
 func (h hints) ofParts(parts []syntax.WordPart) []Pattern {
@@ -90,28 +109,42 @@ func (h hints) ofPart(part syntax.WordPart) []Pattern {
 	case *syntax.ParamExp:
 		return h.ofParameter(p)
 	case *syntax.CmdSubst:
-		switch substitutedProgram(p.Stmts...) {
-		case "mktemp", "tty":
-			return nil
-		case "date", "seq":
-			return []Pattern{numberGap}
-		}
+		return h.ofOutput(p.Stmts...)
 	case *syntax.ArithmExp:
 		return []Pattern{numberGap}
 	}
 	return []Pattern{gap}
 }
 
-// substitutedProgram names the first command of a substitution. Any after || are taken for its fallbacks on other systems.
-func substitutedProgram(stmts ...*syntax.Stmt) string {
+// ofOutput goes by the first command of a substitution. Any after || are taken for its fallbacks on other systems.
+func (h hints) ofOutput(stmts ...*syntax.Stmt) (all []Pattern) {
 	if len(stmts) != 1 {
-		return ""
+		return []Pattern{gap}
 	} else if list, ok := stmts[0].Cmd.(*syntax.BinaryCmd); ok && list.Op == syntax.OrStmt {
-		return substitutedProgram(list.X)
-	} else if call, ok := stmts[0].Cmd.(*syntax.CallExpr); ok && len(call.Args) > 0 {
-		return filepath.Base(call.Args[0].Lit())
+		return h.ofOutput(list.X)
 	}
-	return ""
+	call, ok := stmts[0].Cmd.(*syntax.CallExpr)
+	if !ok || len(call.Args) == 0 {
+		return []Pattern{gap}
+	}
+	switch program, args := path.Base(call.Args[0].Lit()), call.Args[1:]; {
+	case program == "mktemp", program == "tty":
+		return nil
+	case program == "date", program == "seq":
+		return []Pattern{numberGap}
+	case program == "realpath" && len(args) == 1:
+		return h.ofParts(args[0].Parts)
+	case program == "basename" && (len(args) == 1 || len(args) == 2 && !strings.HasPrefix(args[0].Lit(), "-")):
+		for _, file := range h.ofParts(args[0].Parts) {
+			name := path.Base(string(file))
+			if len(args) == 2 {
+				name = strings.TrimSuffix(name, args[1].Lit())
+			}
+			all = append(all, Pattern(name))
+		}
+		return all
+	}
+	return []Pattern{gap}
 }
 
 func (h hints) ofParameter(p *syntax.ParamExp) (all []Pattern) {
@@ -120,43 +153,93 @@ func (h hints) ofParameter(p *syntax.ParamExp) (all []Pattern) {
 	} else if p.Length {
 		return []Pattern{numberGap}
 	}
+	if name, rest := h.splitName(p.Param.Value); p.Short && rest != "" {
+		for _, pattern := range h[name] {
+			all = append(all, pattern+Pattern(rest))
+		}
+		return all
+	}
 	for _, pattern := range h.ofVariable(p.Param.Value) {
-		if text, ok := edited(string(pattern), p); ok {
-			all = append(all, Pattern(text))
-		} else if !pattern.Known() {
-			all = append(all, gap)
+		if pattern != "" {
+			all = append(all, Pattern(edited(string(pattern), p)))
+		} else if !hasDefault(p) {
+			all = append(all, "")
 		}
 	}
-	if p.Exp != nil && p.Exp.Word != nil && listed(defaultOperators, p.Exp.Op.String()) {
+	if hasDefault(p) {
 		all = append(all, h.ofParts(p.Exp.Word.Parts)...)
 	}
 	return all
 }
 
-const defaultOperators = ":- - := ="
+func hasDefault(p *syntax.ParamExp) bool {
+	return p.Exp != nil && p.Exp.Word != nil && listed(":- - := =", p.Exp.Op.String())
+}
 
-// edited applies an expansion to a variable's text, if it is one of the simple ones.
-func edited(text string, p *syntax.ParamExp) (result string, ok bool) {
-	switch {
-	case p.Slice != nil:
-		return "", false
-	case p.Repl != nil:
-		var with string
-		if p.Repl.With != nil {
-			with = p.Repl.With.Lit()
+// splitName finds the variable in "$name"_rest, whose quotes a value's text no longer has.
+func (h hints) splitName(text string) (name, rest string) {
+	if _, set := os.LookupEnv(text); !set {
+		for end := len(text); end > 0; end-- {
+			if _, assigned := h[text[:end]]; assigned {
+				return text[:end], text[end:]
+			}
 		}
-		if p.Repl.Orig == nil || p.Repl.Orig.Lit() == "" || p.Repl.With != nil && with == "" {
-			return "", false
-		} else if p.Repl.All {
-			return strings.ReplaceAll(text, p.Repl.Orig.Lit(), with), true
-		}
-		return strings.Replace(text, p.Repl.Orig.Lit(), with, 1), true
-	case p.Exp == nil:
-		return text, true
-	case listed(defaultOperators, p.Exp.Op.String()):
-		return text, text != ""
 	}
-	return operate(text, p.Exp)
+	return text, ""
+}
+
+// edited applies an expansion to a variable's text. One that is not followed may make any text of it.
+func edited(text string, p *syntax.ParamExp) string {
+	switch {
+	case len(p.Modifiers) > 0:
+		return modified(text, p.Modifiers)
+	case p.Slice != nil:
+		return gap
+	case p.Repl != nil:
+		return substitute(text, p.Repl)
+	case p.Exp == nil, hasDefault(p):
+		return text
+	}
+	if result, ok := operate(text, p.Exp); ok {
+		return result
+	}
+	return gap
+}
+
+// substitute follows ${NAME/OLD/NEW} if both are plain texts.
+func substitute(text string, r *syntax.Replace) string {
+	var old, with string
+	if r.Orig != nil {
+		old = r.Orig.Lit()
+	}
+	if r.With != nil {
+		with = r.With.Lit()
+	}
+	switch {
+	case old == "", r.With != nil && with == "", strings.ContainsAny(old+with, `*?[#%\&`):
+		return gap
+	case r.All:
+		return strings.ReplaceAll(text, old, with)
+	}
+	return strings.Replace(text, old, with, 1)
+}
+
+// modified applies zsh's modifiers to a path.
+func modified(file string, modifiers []*syntax.Lit) string {
+	for _, modifier := range modifiers {
+		switch modifier.Value {
+		case "h":
+			file = path.Dir(file)
+		case "t":
+			file = path.Base(file)
+		case "r":
+			file = strings.TrimSuffix(file, path.Ext(file))
+		case "a", "A", "P": // they name the same file
+		default:
+			return gap
+		}
+	}
+	return file
 }
 
 // ofVariable asks the hook's environment, which it shares with the agent, about a variable that the line has not set.

@@ -33,6 +33,7 @@ func (l *line) redirections(n *syntax.Stmt, at frame, s state) (frame, state) {
 		if !portable(r, at) {
 			l.doubt(at.source(r.Word), at)
 			s = s.confused()
+			l.openForced(r, outer, s)
 		}
 		known := s
 		if call, ok := n.Cmd.(*syntax.CallExpr); ok && len(call.Assigns) > 0 { // the shells differ in which comes first
@@ -114,6 +115,20 @@ func (l *line) open(r *syntax.Redirect, alone bool, at frame, s state) (file *va
 		}
 	}
 	return file, paths
+}
+
+// openForced adds the parts of zsh's >! FILE, where bash writes to a file whose name is or begins with the !.
+func (l *line) openForced(r *syntax.Redirect, at frame, s state) {
+	if !strings.Contains(r.Op.String(), ">") || !strings.HasPrefix(at.source(r.Word), "!") {
+		return
+	}
+	at.text = at.text[r.Word.Pos().Offset()+1:]
+	for word, err := range syntax.NewParser().WordsSeq(strings.NewReader(at.text)) {
+		if err == nil {
+			l.open(&syntax.Redirect{Op: r.Op, N: r.N, Word: word}, false, at, s)
+		}
+		return
+	}
 }
 
 // addFile adds the part of a file that the shell opens on this machine.

@@ -172,7 +172,8 @@ func (l *line) spell(w *spelling, parts []syntax.WordPart, escaped string, at fr
 
 // isBare reports whether an expansion is $NAME or ${NAME}.
 func isBare(p *syntax.ParamExp) bool {
-	return p.Param != nil && !p.Excl && !p.Length && p.Index == nil && p.Slice == nil && p.Repl == nil && p.Exp == nil
+	return p.Param != nil && !p.Excl && !p.Length && p.Index == nil && p.Slice == nil && p.Repl == nil && p.Exp == nil &&
+		len(p.Modifiers) == 0
 }
 
 func (l *line) parameter(p *syntax.ParamExp, at frame, s state) value {

@@ -36,7 +36,7 @@ func (e examiner) ofCommand(parts []agentcall.Part) survey {
 	p := parts[len(parts)-1]
 	about := agentcall.About(p)
 	if find, ok := deletingFind(parts); ok {
-		return e.ofFind(find)
+		return e.ofFind(find, replaced(p) == nil)
 	}
 	installed := !strings.Contains(p.Words[0], "/") || among(filepath.Dir(p.Words[0]), "/bin /usr/bin")
 	redirects := func(set string) bool { return strings.HasPrefix(set, "GIT_") || replacesPath(set) }
@@ -260,9 +260,10 @@ func deletingFind(parts []agentcall.Part) (agentcall.Part, bool) {
 }
 
 // ofFind goes by the names that find selects. Its other tests may spare some of those files.
-func (e examiner) ofFind(find agentcall.Part) survey {
+// A command that deletes may take all below a directory with it, and one that replaces files does not.
+func (e examiner) ofFind(find agentcall.Part, deletes bool) survey {
 	about := agentcall.About(find)
-	if slices.Contains(find.Words, "-empty") {
+	if slices.Contains(find.Words, "-empty") || !deletes && strings.Contains(strings.Join(find.Words, " ")+" ", " -type d ") {
 		return survey{}
 	}
 	var t target
@@ -274,6 +275,9 @@ func (e examiner) ofFind(find agentcall.Part) survey {
 	if globs := about.Command.Found.Names; len(globs) > 0 {
 		t.only = func(file string) bool {
 			names := namesIn(e.stock.place.RootOf(filepath.Dir(file)), file)
+			if !deletes {
+				names = names[len(names)-1:]
+			}
 			return slices.ContainsFunc(names, func(name string) bool { return mayMatch(globs, name) })
 		}
 	}

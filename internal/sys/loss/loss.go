@@ -34,6 +34,7 @@ type Findings struct {
 
 	lost     map[string]toolcall.Loss // by file
 	isWork   map[string]bool          // by each file that has matched an unknown name
+	compared int                      // names, with the patterns of such names
 	versions versions
 	scripts  []toolcall.Script
 	texts    map[string]string // of those scripts, by file

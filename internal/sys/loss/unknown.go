@@ -11,9 +11,12 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/places"
 )
 
-// maxMatched bounds the files that the patterns of one call have examined, so that they leave enough of the stock's
-// bounds to the other parts. Any further match counts as work.
-const maxMatched = 2000
+// These bound the patterns of one call, so that they leave enough time to the other parts. Beyond them, a pattern
+// counts as matching work.
+const (
+	maxCompared = 1 << 20 // names
+	maxMatched  = 2000    // files that are examined
+)
 
 // ofUnknown finds the work that a part may replace under some names, if those are not exact.
 //
@@ -22,10 +25,12 @@ const maxMatched = 2000
 func (e examiner) ofUnknown(p agentcall.Part, dir string, names ...string) survey {
 	var named target
 	var matched []string
+	exhausted := false
 	for _, name := range names {
 		for _, pattern := range agentcall.Patterns(p, name) {
 			if pattern = pattern.In(dir); !pattern.Known() {
-				matched = append(matched, e.matches(pattern, dir)...)
+				files, compared := e.matches(pattern, dir)
+				matched, exhausted = append(matched, files...), exhausted || !compared
 			} else if !places.IsDir(string(pattern)) {
 				named.paths = append(named.paths, string(pattern))
 			}
@@ -33,17 +38,22 @@ func (e examiner) ofUnknown(p agentcall.Part, dir string, names ...string) surve
 	}
 	found := e.stock.survey(e.ctx, named)
 	// A copy's own source often fits the pattern of its target.
-	found.unnamed = e.anyIsWork(slices.DeleteFunc(matched, func(file string) bool { return slices.Contains(p.Paths, file) }))
+	matched = slices.DeleteFunc(matched, func(file string) bool { return slices.Contains(p.Paths, file) })
+	found.unnamed = exhausted || e.anyIsWork(matched)
 	return found
 }
 
 // matches lists the files that fit a pattern, among those that git may lack.
-func (e examiner) matches(pattern agentcall.Pattern, dir string) []string {
+func (e examiner) matches(pattern agentcall.Pattern, dir string) (files []string, compared bool) {
 	root := e.stock.place.RootOf(filepath.Clean(cmp.Or(pattern.Dir(), dir)))
 	if root == "" {
-		return nil
+		return nil, true
 	}
-	return pattern.Matching(e.stock.tree(e.ctx, root).differing(e.ctx))
+	files = e.stock.tree(e.ctx, root).differing(e.ctx)
+	if e.compared += len(files); e.compared > maxCompared {
+		return nil, false
+	}
+	return pattern.Matching(files), true
 }
 
 // anyIsWork reports whether one of some files has content that would be lost. It examines each only once.

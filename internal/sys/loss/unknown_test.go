@@ -9,6 +9,7 @@ import (
 func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 	d := newDesk(t)
 	t.Setenv("DOCS", d.Path("app/docs"))
+	t.Setenv("NOTES", "notes.md")
 	t.Setenv("TMPDIR", t.TempDir())
 	for want, lines := range map[string][]string{
 		"": {
@@ -25,7 +26,11 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 			`for f in src/c{1..40}.go; do mv "$f.tmp" "$f"; done`, `for f in {1..40}.go; do make > "${f%.go}.txt"; done`,
 			`for a in x y z $(ls); do for b in 1 2 3 $(ls); do make > "/tmp/$a-$b"; done; done`,
 			`o=(a.txt b.txt); for f in "${o[@]}"; do make > "$f"; done; make > "${o[1]}"`, `f=notes.md; cp $f "${f/no/}"`,
-			`f=notes.md; cp $f "${f:1}"`, `make > "$(date +%F).md"`, `for i in $(seq 2); do make > "$i.md"; done`,
+			`make > "$(date +%F).md"`, `for i in $(seq 2); do make > "$i.md"; done`,
+			`find src -type d -exec cp clean.go {} \;`, `find . -type d | xargs -I{} cp clean.go {}`,
+			`find . -name docs -exec cp clean.go {} \;`, `U=http://localhost/a.txt; curl -o "$(basename "$U")" "$U"`,
+			`t=$(realpath $(mktemp)); make > "$t"`, `make > "$(basename "$1")"`,
+			`f=notes.md; make > ${f:r}.txt`, `make >>! notes.md`, `make >! clean.go`, `make >!`,
 			`echo > "$(tty)"`, `cp notes.md "$(whoami)/"`, `find dist -name '*.js' -exec truncate -s 0 {} \;`,
 		},
 		"destroy notes.md": {
@@ -34,14 +39,19 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 			`O=notes.md; y=$((1/0)); O=clean.go` + "\n" + `curl -o "$O" http://localhost/`,
 			`O=../notes.md; source env.sh; cd src && cp clean.go "$O"`, `for f in notes.md $MORE; do make > "$f"; done`,
 			`o=(a.txt notes.md); make > "${o[1]}"`, `f=nodes.md; cp clean.go "${f/d/t}"`, `f=nxoxtes.md; make > "${f//x}"`,
-			`make > "notes$NONE.md"`, `f=notes.txt; . env.sh; make > "${f%.*}.md"`, `find . -name 'no*.md' -exec cp clean.go {} \;`,
+			`n=no; . env.sh; make > "$n"tes.md`, `f=a/notes.c; make > "$(basename $f .c).md"`, `make > "$(realpath notes.md)"`,
+			`if [ -z "$NOTES" ]; then NOTES=x.txt; fi; make > "$NOTES"`, `[ -z "$NOTES" ] || NOTES=x.txt; make > "$NOTES"`,
+			`f=notes.txt; make > ${f:r}.md`, `f=a/notes.c; cp clean.go "$f:t:r.md"`, `f=notes.md/a/b; make > "${f:h:h:a}"`,
+			`make >! notes.md; ls`, `make 2>!notes.md`, `make &>! "$NOTES"`, `make >&! notes.md|cat`,
+			`make > "notes$NONE.md"`, `make > "notes${NONE:+-x}.md"`, `f=notes.txt; . env.sh; make > "${f%.*}.md"`, `find . -name 'no*.md' -exec cp clean.go {} \;`,
 		},
 		"destroy docs/Bücher.md": {`make > "$DOCS/Bücher.md"`, `D=link; . env.sh; mv clean.go "$D/Bücher.md"`},
 		"destroy": {
 			`git ls-files | while read f; do sed s/a/b/ "$f" > "$f"; done`, `for f in $(ls); do make > "${f%.txt}.md"; done`,
 			`echo x > "$(git rev-parse --show-toplevel)/src/edited.go"`, `make | sudo tee "src/$(whoami)"`,
 			`save() { make > "$1"; }; save "link/$(whoami)"`, `ls | xargs -I{} cp clean.go {}`, `ln -sf clean.go "$(whoami)"`,
-			`find . -name '*.md' -exec sh -c 'echo > {}' \;`, `f=$(ls); mv clean.go "$f"`, `f=$(ls); make > "${f:1}"`,
+			`find . -name '*.md' -exec sh -c 'echo > {}' \;`, `f=$(ls); mv clean.go "$f"`, `f=xnotes; make > "${f:1}.md"`, `f=notes.c; make > "${f%.[ch]}.md"`,
+			`f=notes.c; make > "${f/.*/.md}"`, `f=NOTES; make > "${f:l}.md"`,
 			`for f in **/*.go; do make > "$f"; done`, `for f in src/{1..40}.go src/edited.go; do make > "$f"; done`,
 			"make > `whoami`ed`whoami`.go",
 		},
@@ -61,6 +71,7 @@ func TestAnUnknownNameMayMatchTheRunsOwnWork(t *testing.T) {
 	d.run("echo 1 > run1.csv")
 	d.expect(shell(`make > "run$(whoami).csv"`), "")
 	d.Write("app/run2.csv", "a person's results\n")
+	d.expect(shell(`for ((i=1; i<3; i++)); do make > "run$i.csv"; done`), "destroy")
 	approved, _ := d.expect(shell(`make > "run$(whoami).csv"`), "destroy")
 	approved.Passed(t.Context())
 	d.expect(shell("rm run2.csv"), "destroy run2.csv")
@@ -80,6 +91,10 @@ func TestManyMatchesOfAnUnknownNameLeaveTimeForTheOtherParts(t *testing.T) {
 		t.Errorf("%d files were examined", found.stock.entries)
 	}
 	d.expect(shell(`make > "$(whoami).empty"`), "destroy")
+	const many = `if a; then e=a; elif b; then e=b; elif c; then e=c; else e=d; fi;` +
+		` for i in {1..32}; do make > "$(whoami)$i.$e"; done; `
+	d.expect(shell(many), "")
+	d.expect(shell(strings.Repeat(many, 5)), "destroy")
 }
 
 func TestGitAnswersForLiteralWordsInALineThatIsNotParsed(t *testing.T) {
@@ -100,5 +115,6 @@ func TestGitAnswersForLiteralWordsInALineThatIsNotParsed(t *testing.T) {
 	}
 	d.expect(shell("f=clean.go; ((A)); rm $f"), "destroy")
 	d.expect(shell("f=notes.md; y=${f:1:-50}; f=clean.go\nrm $f"), "destroy") // bash skips the second assignment
+	d.expect(shell("f=notes.md; y=${f:1:-50}; f=clean.go\nbash <<< \"rm $f\""), "destroy")
 	d.expect(tool("PowerShell", "command", "rm clean.go"), "destroy")
 }

@@ -109,7 +109,8 @@ func TestANameFromMktempIsScratch(t *testing.T) {
 			`T=$(mktemp -d || pwd); rm -rf "$T"`, `T=$(mktemp -d); find $T -delete`, `mktemp() { pwd; }; T=$(mktemp); rm -r "$T"`,
 			`T=$(mktemp -d); trap 'rm -rf "$T"' EXIT; T=src`, `d=$(mktemp -d); trap "rm -rf $d/src" EXIT`,
 			`d=$(mktemp -d); trap "find $d -delete" EXIT`, `d=$(mktemp -d); trap "rm -rf \$d" EXIT; d=src`,
-			`d=$(ls); trap "rm -rf $d" EXIT`, `d=$(mktemp -d); e=$(ls); trap "rm -rf $d x$e" EXIT`,
+			`d=$(ls); trap "rm -rf $d" EXIT`, `d=$(mktemp -d); e=$(ls); trap "rm -rf $d; echo $e" EXIT`,
+			`d=$(mktemp -d); e=$(ls); trap "rm -rf $d x$e" EXIT`,
 			`T=$(mktemp -d); . ./a; rm -rf "$T"`,
 		},
 	})

@@ -42,8 +42,12 @@ func (p Pattern) Dir() string {
 func (p Pattern) In(dir string) Pattern {
 	if p.Known() {
 		return Pattern(protect.Resolve(dir, string(p))[0])
-	} else if strings.HasPrefix(string(p), gap) { // it may be an absolute path
-		return p
+	} else if strings.HasPrefix(string(p), gap) { // it may be an absolute path, and .. after it leads to another one
+		first, rest, found := strings.Cut(string(p), "/")
+		if !found {
+			return p
+		}
+		return Pattern(first + filepath.Clean("/"+rest))
 	}
 	return Pattern(filepath.Join(protect.Resolve(dir, p.Dir()+".")[0], string(p[len(p.Dir()):])))
 }

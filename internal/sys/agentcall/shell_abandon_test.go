@@ -104,7 +104,7 @@ func TestOnlyAnExpansionThatCanFailAbandonsALine(t *testing.T) {
 		`$(($n-$n))`: false, `$((n - $n))`: false, `$(((n)-$n))`: false, `$((n-$two))`: false, `$((job+1))`: false,
 		`$((2**(two-3)))`: true, `$((1/(4294967296*4294967296)))`: true, `$((1/(010-8)))`: true, `$((1/(1/2)))`: true,
 		`$((1+n-$n*2))`: true, `$((-n-$n))`: true, `$((1+$job))`: true, `$((1+$element))`: true, `$((longer+1))`: true,
-		`$((1+$maybe))`: true, "$((n-\\\n$n))": true,
+		`$((1+$maybe))`: true, `$((1/(4294967296*4294967297)))`: true, "$((n-\\\n$n))": true,
 	} {
 		text := "n=$?; zero=0; two=2; octal=08; job=$!; element=${n[1]}; longer=$?; longer+=8; " +
 			"maybe=$!; ((n && (maybe=1))); x=1; y=" + expansion + "; x=2\nb $x"
@@ -129,6 +129,7 @@ func TestOrdinaryScriptsWithNumbersAreFollowed(t *testing.T) {
 		"a; r1=$?; b; r2=$?; sum=$(($r1 + $r2)); x=1\nb $x",
 		`eval 'D=sub; F="a b"'; b $D`,
 		"n=$?; n+=1; sleep $n",
+		`n=$?; sleep $n$n"0"; sleep $(($n*2))`,
 		"for m in 07 08 09; do a || break; done; [ $m -eq 9 ]",
 	} {
 		if parts := shellParts(text, t.TempDir()); opaque(parts) {
@@ -148,6 +149,7 @@ func TestEvalMayFailBeforeAnyOfItsStatements(t *testing.T) {
 		`x=1; eval 'x=2; a' && b $x`:           "+eval 'x=2; a'; >a; b 2",
 		`x=1; eval 'x=2 y=~a x=1'; b $x`:       "eval 'x=2 y=~a x=1'; ?b '$x'",
 		`x=1; eval 'ZLE_RPROMPT_INDENT=a'; b`:  "+eval ZLE_RPROMPT_INDENT=a; ?>ZLE_RPROMPT_INDENT=a; ?b",
+		`x=1; eval 'y=a <&9; x=2'; b $x`:       "eval 'y=a <&9; x=2'; ?b '$x'",
 		`x=1; eval 'status=1; x=2'; b $x`:      "eval 'status=1; x=2'; ?b '$x'",
 		`x=1; eval 'x=2' && b $x`:              "eval x=2; b 2",
 		`eval 'cd sub || exit'; b`:             "+eval 'cd sub || exit'; >cd sub; >exit; b @W,W/sub",
@@ -173,7 +175,12 @@ func TestArithmeticThatFailsAssignsNothing(t *testing.T) {
 }
 
 func TestANumberWithMoreTextIsNoNumber(t *testing.T) {
-	for _, text := range []string{`n=$?; n+='+a[$(b)]'; echo $((n))`, `n='a[$(b)]+'; n+=$?; echo $((n))`} {
+	for _, text := range []string{
+		`n=$?; n+='+a[$(b)]'; echo $((n))`, `n='a[$(b)]+'; n+=$?; echo $((n))`,
+		`HOME=$?; n=~/a; echo $((n))`,
+		`x='a[$(b)]'; n=$!x; echo $((n))`, `x='a[$(b)]'; z=$!; n=$z"x"; echo $((n))`, `x=a; z=$!; n=$z$x; echo $((n))`,
+		"x=1; z=$?; n=$z$z; echo $(($n)); x=2\nb $x", "x=1; z=$?; n=${z}8; echo $((n)); x=2\nb $x",
+	} {
 		if parts := shellParts(text, t.TempDir()); !opaque(parts) {
 			t.Errorf("%q has the parts %s", text, summary(parts, "/W"))
 		}

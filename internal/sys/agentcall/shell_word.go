@@ -56,6 +56,7 @@ type spelling struct {
 	splits   bool // it has an unquoted expansion that is not exact
 	disputed bool // it has an unquoted variable that bash splits or matches against files, and zsh does not
 	variable bool
+	numbers  []string // its expansions that are numbers and not exact, as the line spells them
 }
 
 func (w *spelling) write(text string) { w.chars = append(w.chars, charsOf(text, false)...) }
@@ -64,6 +65,9 @@ func (w *spelling) doubt() { w.is = max(w.is, produced) }
 
 func (w *spelling) insert(v value, quoted bool) {
 	w.write(v.text)
+	if v.someNumber() {
+		w.numbers = append(w.numbers, v.text)
+	}
 	w.is, w.variable = max(w.is, v.is), true
 	w.splits = w.splits || v.splits || !quoted && v.is != exact
 	w.disputed = w.disputed || !quoted && v.is == exact && strings.ContainsAny(v.text, " \t\n*?[(\\")
@@ -71,15 +75,20 @@ func (w *spelling) insert(v value, quoted bool) {
 
 func (w *spelling) value() value {
 	v := value{text: w.String(), is: w.is, splits: w.splits}
-	if v.someNumber() && !onlyExpansion.MatchString(v.text) {
+	if v.someNumber() && !slices.Equal(w.numbers, []string{v.text}) {
 		v.is = produced
+		if withoutDigits(v.text) == withoutDigits(strings.Join(w.numbers, "")) { // numbers and digits are joined
+			v.is = digits
+		}
 	}
 	return v
 }
 
+func withoutDigits(text string) string {
+	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return '0' <= r && r <= '9' }), "")
+}
+
 var (
-	// onlyExpansion matches the spelling of a word that is one number and nothing else.
-	onlyExpansion = lazyregexp.New(`^\$([\w?$!#]+|\{[^{}]*\}|\(\([^$]*\)\))$`)
 	// zshDollar matches the text after a $ that bash keeps and zsh expands.
 	zshDollar = lazyregexp.New(`^([=~^+]|[^\x00-\x7f])`)
 	// zshSuffix matches the text after $NAME that zsh takes for a modifier, an index or more of the name.

@@ -23,7 +23,7 @@ var (
 	unlinksPath = lazyregexp.New(`\bPath\(` + quotedName + `\)\.unlink\(`)
 )
 
-// ofCode takes code that names a file again to read it first, and so to edit it.
+// ofCode takes code that names a file before or within a write to read it first, and so to edit it.
 func (e examiner) ofCode(dir string, p agentcall.Part) (found survey) {
 	about := agentcall.About(p)
 	code := e.texts[about.Program]
@@ -32,7 +32,8 @@ func (e examiner) ofCode(dir string, p agentcall.Part) (found survey) {
 	}
 	for _, match := range writesFile.FindAllStringSubmatch(code, maxListed) {
 		name := strings.Join(match[1:], "")
-		if file := protect.Resolve(dir, name)[0]; strings.Count(code, name) == 1 {
+		upToWrite := code[:endOfCall(code, strings.Index(code, match[0]))]
+		if file := protect.Resolve(dir, name)[0]; strings.Count(upToWrite, name) == 1 {
 			found.add(e.replace("", file))
 		} else {
 			e.edit("", file)
@@ -42,4 +43,20 @@ func (e examiner) ofCode(dir string, p agentcall.Part) (found survey) {
 		found.add(e.stock.survey(e.ctx, target{paths: []string{entryAt(dir, match[1])}}))
 	}
 	return found
+}
+
+// endOfCall finds where the call at an index ends, with the methods that are called on its result.
+func endOfCall(code string, start int) int {
+	depth := 0
+	for i := start; i < len(code); i++ {
+		switch code[i] {
+		case '(':
+			depth++
+		case ')':
+			if depth--; depth <= 0 && !strings.HasPrefix(code[i+1:], ".") {
+				return i
+			}
+		}
+	}
+	return len(code)
 }

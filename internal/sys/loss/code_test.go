@@ -10,10 +10,13 @@ func TestTheUsualCallsOfCodeDestroyAFileWithALiteralName(t *testing.T) {
 			`Path('notes.md').open('w')`, `open('notes.md', encoding='utf-8', mode='w')`, `open('notes.md', mode='wb')`,
 			`shutil.copy('clean.go', 'notes.md')`, `shutil.copyfile(source, 'notes.md')`, `shutil.move('a', 'notes.md')`,
 			`os.replace('a', 'notes.md')`, `fs.createWriteStream('notes.md')`, `fs.copyFileSync('a', 'notes.md')`,
+			`open('notes.md', 'w').write('x'); print(open('notes.md').read())`,
+			`fs.writeFileSync('notes.md', String(1)); console.log(fs.readFileSync('notes.md'))`,
 			`fs.renameSync('a', 'notes.md')`, `Path('notes.md').write_text('')`, `fs.writeFileSync('notes.md', '')`,
 		},
 		"": {
 			`Path('clean.go').unlink()`, `Path('link').unlink()`, `Path('notes.md').open()`, `open('notes.md', encoding='windows-1252')`,
+			`fs.writeFileSync('notes.md', f(1) + fs.readFileSync('notes.md'))`, `Path('notes.md').write_text(Path('notes.md').read_text())`,
 			`open('notes.md', 'a')`, `shutil.copy('notes.md', 'other.md')`, `shutil.copy('clean.go', 'docs')`,
 			`fs.createWriteStream('notes.md', {flags: 'a'})`, `text.replace('a', 'notes.md')`,
 		},

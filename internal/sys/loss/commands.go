@@ -93,6 +93,7 @@ func (e examiner) ofCommandIn(dir string, parts []agentcall.Part) survey {
 	}
 	switch {
 	case name == "mv", name == "git" && slices.Equal(about.Command.Action, []string{"git", "mv"}):
+		e.unsettled = e.unsettled || about.Unknown != nil // it is not known which work it moves, or where to
 		if !hasOption(p, 'T', "--no-target-directory") {
 			e.enterNewDirs(entries)
 		}

@@ -31,7 +31,7 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 			`find . -name docs -exec cp clean.go {} \;`, `U=http://localhost/a.txt; curl -o "$(basename "$U")" "$U"`,
 			`t=$(realpath $(mktemp)); make > "$t"`, `make > "$(basename "$1")"`,
 			`f=notes.md; make > ${f:r}.txt`, `make >>! notes.md`, `make >! clean.go`, `make >!`,
-			`echo > "$(tty)"`, `cp notes.md "$(whoami)/"`, `find dist -name '*.js' -exec truncate -s 0 {} \;`,
+			`mv "$(whoami)" other.go`, `echo > "$(tty)"`, `cp notes.md "$(whoami)/"`, `find dist -name '*.js' -exec truncate -s 0 {} \;`,
 		},
 		"destroy notes.md": {
 			`OUT=notes.md; source .venv/bin/activate; make test > $OUT`, `make > "${OUT:-notes.md}"`, `make > "${OUT:="notes.md"}"`,
@@ -50,7 +50,9 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 			`git ls-files | while read f; do sed s/a/b/ "$f" > "$f"; done`, `for f in $(ls); do make > "${f%.txt}.md"; done`,
 			`echo x > "$(git rev-parse --show-toplevel)/src/edited.go"`, `make | sudo tee "src/$(whoami)"`,
 			`save() { make > "$1"; }; save "link/$(whoami)"`, `ls | xargs -I{} cp clean.go {}`, `ln -sf clean.go "$(whoami)"`,
-			`find . -name '*.md' -exec sh -c 'echo > {}' \;`, `f=$(ls); mv clean.go "$f"`, `f=xnotes; make > "${f:1}.md"`, `f=notes.c; make > "${f%.[ch]}.md"`,
+			`find . -name '*.md' -exec sh -c 'echo > {}' \;`, `f=$(ls); mv clean.go "$f"`, `R="$(dirname "$0")/.."; make > "$R//./notes.md"`, `mv "$(ls)" gen/; rm -r gen`,
+			`cd src; make > "e$(whoami)"`, `cd src; make > "no$(whoami)"`,
+			`f=xnotes; make > "${f:1}.md"`, `f=notes.c; make > "${f%.[ch]}.md"`,
 			`f=notes.c; make > "${f/.*/.md}"`, `f=NOTES; make > "${f:l}.md"`,
 			`for f in **/*.go; do make > "$f"; done`, `for f in src/{1..40}.go src/edited.go; do make > "$f"; done`,
 			"make > `whoami`ed`whoami`.go",
@@ -64,6 +66,13 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 	if !change.MayLoseMore {
 		t.Error("the list of lost files counts as complete")
 	}
+}
+
+func TestAnUnknownNameMayMatchATrackedLog(t *testing.T) {
+	d := newDesk(t)
+	d.Git("app", "add -f debug.log")
+	d.Write("app/debug.log", "a person's additions\n")
+	d.expect(shell(`make > "$(whoami).log"`), "destroy")
 }
 
 func TestAnUnknownNameMayMatchTheRunsOwnWork(t *testing.T) {
@@ -113,8 +122,11 @@ func TestGitAnswersForLiteralWordsInALineThatIsNotParsed(t *testing.T) {
 	} {
 		d.expect(shell(before+"; rm clean.go"), "destroy")
 	}
+	d.expect(shell("f=notes.md; ((A)); mv $f moved.md; rm moved.md"), "destroy")
 	d.expect(shell("f=clean.go; ((A)); rm $f"), "destroy")
 	d.expect(shell("f=notes.md; y=${f:1:-50}; f=clean.go\nrm $f"), "destroy") // bash skips the second assignment
 	d.expect(shell("f=notes.md; y=${f:1:-50}; f=clean.go\nbash <<< \"rm $f\""), "destroy")
+	d.Git("app", "init -q --bare bare")
+	d.expect(shell("git -C bare --work-tree=.. checkout -- clean.go"), "destroy")
 	d.expect(tool("PowerShell", "command", "rm clean.go"), "destroy")
 }

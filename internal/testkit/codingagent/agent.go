@@ -5,6 +5,9 @@
 //
 // # What the tests show
 //
+// The agents run headless, so a prompt of their own shows as a refusal, and so does auto mode's check, which needs
+// Anthropic's server.
+//
 // After gate init --client, each agent changes a file through the gate and the filesystem server. An approval must
 // create the file, and a rejection must not, after one request each. The agents run in their default permission mode,
 // where their own prompt fails the call; a third run turns that prompt back on to show it.

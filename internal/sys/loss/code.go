@@ -33,7 +33,8 @@ func (e examiner) ofCode(dir string, p agentcall.Part) (found survey) {
 	for _, match := range writesFile.FindAllStringSubmatch(code, maxListed) {
 		name := strings.Join(match[1:], "")
 		upToWrite := code[:endOfCall(code, strings.Index(code, match[0]))]
-		if file := protect.Resolve(dir, name)[0]; strings.Count(upToWrite, name) == 1 {
+		mentions := strings.Count(upToWrite, `'`+name+`'`) + strings.Count(upToWrite, `"`+name+`"`)
+		if file := protect.Resolve(dir, name)[0]; mentions <= 1 {
 			found.add(e.replace("", file))
 		} else {
 			e.edit("", file)

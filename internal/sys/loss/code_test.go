@@ -1,6 +1,9 @@
 package loss
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestTheUsualCallsOfCodeDestroyAFileWithALiteralName(t *testing.T) {
 	d := newDesk(t)
@@ -12,6 +15,7 @@ func TestTheUsualCallsOfCodeDestroyAFileWithALiteralName(t *testing.T) {
 			`os.replace('a', 'notes.md')`, `fs.createWriteStream('notes.md')`, `fs.copyFileSync('a', 'notes.md')`,
 			`open('notes.md', 'w').write('x'); print(open('notes.md').read())`,
 			`fs.writeFileSync('notes.md', String(1)); console.log(fs.readFileSync('notes.md'))`,
+			`shutil.copy('templates/notes.md', 'notes.md')`, `print('writing notes.md'); open('notes.md', 'w')`,
 			`fs.renameSync('a', 'notes.md')`, `Path('notes.md').write_text('')`, `fs.writeFileSync('notes.md', '')`,
 		},
 		"": {
@@ -23,6 +27,9 @@ func TestTheUsualCallsOfCodeDestroyAFileWithALiteralName(t *testing.T) {
 	} {
 		for _, call := range calls {
 			d.expect(shell(`python3 -c "`+call+`"`), want)
+			d.expect(shell("python3 -c '"+strings.ReplaceAll(call, "'", `"`)+"'"), want)
 		}
 	}
+	d.Write("app/1) plan.md", "a person's plan\n")
+	d.expect(shell(`python3 -c "open('1) plan.md', 'w')"`), "destroy 1) plan.md")
 }

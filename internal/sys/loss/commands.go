@@ -93,7 +93,9 @@ func (e examiner) ofCommandIn(dir string, parts []agentcall.Part) survey {
 	}
 	switch {
 	case name == "mv", name == "git" && slices.Equal(about.Command.Action, []string{"git", "mv"}):
-		e.unsettled = e.unsettled || about.Unknown != nil // it is not known which work it moves, or where to
+		for _, source := range about.Command.Written[:len(entries)/2] { // an unknown one may be any work
+			e.unsettled = e.unsettled || agentcall.Patterns(p, source) != nil
+		}
 		if !hasOption(p, 'T', "--no-target-directory") {
 			e.enterNewDirs(entries)
 		}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
 )
 
 func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
@@ -31,6 +33,7 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 			`find . -name docs -exec cp clean.go {} \;`, `U=http://localhost/a.txt; curl -o "$(basename "$U")" "$U"`,
 			`t=$(realpath $(mktemp)); make > "$t"`, `make > "$(basename "$1")"`,
 			`f=notes.md; make > ${f:r}.txt`, `make >>! notes.md`, `make >! clean.go`, `make >!`,
+			`t=$(mktemp); make > "$t"; mv "$t" clean.go; rm copy.go`, `mv clean.go "clean-$$.go"; rm copy.go`,
 			`mv "$(whoami)" other.go`, `echo > "$(tty)"`, `cp notes.md "$(whoami)/"`, `find dist -name '*.js' -exec truncate -s 0 {} \;`,
 		},
 		"destroy notes.md": {
@@ -43,14 +46,16 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 			`if [ -z "$NOTES" ]; then NOTES=x.txt; fi; make > "$NOTES"`, `[ -z "$NOTES" ] || NOTES=x.txt; make > "$NOTES"`,
 			`f=notes.txt; make > ${f:r}.md`, `f=a/notes.c; cp clean.go "$f:t:r.md"`, `f=notes.md/a/b; make > "${f:h:h:a}"`,
 			`make >! notes.md; ls`, `make 2>!notes.md`, `make &>! "$NOTES"`, `make >&! notes.md|cat`,
-			`make > "notes$NONE.md"`, `make > "notes${NONE:+-x}.md"`, `f=notes.txt; . env.sh; make > "${f%.*}.md"`, `find . -name 'no*.md' -exec cp clean.go {} \;`,
+			`make > "notes$NONE.md"`, `make > "notes${NONE:+-x}.md"`,
+			`f=notes.txt; . env.sh; make > "${f%.*}.md"`, `find . -name 'no*.md' -exec cp clean.go {} \;`,
 		},
 		"destroy docs/Bücher.md": {`make > "$DOCS/Bücher.md"`, `D=link; . env.sh; mv clean.go "$D/Bücher.md"`},
 		"destroy": {
 			`git ls-files | while read f; do sed s/a/b/ "$f" > "$f"; done`, `for f in $(ls); do make > "${f%.txt}.md"; done`,
 			`echo x > "$(git rev-parse --show-toplevel)/src/edited.go"`, `make | sudo tee "src/$(whoami)"`,
 			`save() { make > "$1"; }; save "link/$(whoami)"`, `ls | xargs -I{} cp clean.go {}`, `ln -sf clean.go "$(whoami)"`,
-			`find . -name '*.md' -exec sh -c 'echo > {}' \;`, `f=$(ls); mv clean.go "$f"`, `R="$(dirname "$0")/.."; make > "$R//./notes.md"`, `mv "$(ls)" gen/; rm -r gen`,
+			`find . -name '*.md' -exec sh -c 'echo > {}' \;`,
+			`f=$(ls); mv clean.go "$f"`, `R="$(dirname "$0")/.."; make > "$R//./notes.md"`, `mv "$(ls)" gen/; rm -r gen`,
 			`cd src; make > "e$(whoami)"`, `cd src; make > "no$(whoami)"`,
 			`f=xnotes; make > "${f:1}.md"`, `f=notes.c; make > "${f%.[ch]}.md"`,
 			`f=notes.c; make > "${f/.*/.md}"`, `f=NOTES; make > "${f:l}.md"`,
@@ -127,6 +132,9 @@ func TestGitAnswersForLiteralWordsInALineThatIsNotParsed(t *testing.T) {
 	d.expect(shell("f=notes.md; y=${f:1:-50}; f=clean.go\nrm $f"), "destroy") // bash skips the second assignment
 	d.expect(shell("f=notes.md; y=${f:1:-50}; f=clean.go\nbash <<< \"rm $f\""), "destroy")
 	d.Git("app", "init -q --bare bare")
-	d.expect(shell("git -C bare --work-tree=.. checkout -- clean.go"), "destroy")
+	call, _ := d.examine(shell("git -C bare checkout -- clean.go"))
+	if agentcall.About(call.Parts[0]).Literal {
+		t.Error("git counts as literal in a bare repository, whose configuration may name a program")
+	}
 	d.expect(tool("PowerShell", "command", "rm clean.go"), "destroy")
 }

@@ -46,6 +46,9 @@ function decode(segment: string): string {
   }
 }
 
+/** The query of the browser's address, without its "?". */
+export const currentQuery = (): string => location.hash.replace(/^[^?]*\??/, "");
+
 /** Opens a page. With replace, the current page leaves the history. */
 export function navigate(path: string, replace = false): void {
   if (replace) location.replace(`#${path}`);

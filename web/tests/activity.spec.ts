@@ -102,6 +102,23 @@ test("each run has a timeline, in which only the cluster's own items look approv
   await expect(page).toHaveURL(`/#/decisions/agora/${subject}`);
 });
 
+test("a filter keeps its change when another changes before the page is drawn again", async ({ cluster, signIn }) => {
+  await populate(cluster);
+  const page = await signIn("ops");
+  await page.goto("/#/activity?owner=lee");
+  await expect(run(page, formula)).toBeVisible();
+
+  await page.getByRole("search").evaluate((filters) => {
+    for (const [label, value] of Object.entries({ Person: "", Project: "shop", Result: "denied" })) {
+      const control = filters.querySelector(`[aria-label=${label}]`) as HTMLInputElement;
+      control.value = value;
+      control.dispatchEvent(new Event("change"));
+    }
+  });
+  await expect(page).toHaveURL("/#/activity?days=7&project=shop&result=denied");
+  await expect(page.locator(".happening")).toHaveText([/rm\s+rule no deleting\s+Denied/]);
+});
+
 test("a person sees only their own laptop, also on a phone, and can read back through long runs", async ({ cluster, signIn }) => {
   const { kim } = await populate(cluster);
   const page = await signIn("kim", phone);

@@ -3,7 +3,7 @@ import { customElement, property, state } from "lit/decorators.js";
 import { keyed } from "lit/directives/keyed.js";
 import type { Filled, GateAgentsResult } from "../api/generated.js";
 import { now, query } from "../api/index.js";
-import { navigate } from "../router.js";
+import { currentQuery, navigate } from "../router.js";
 import { Component } from "../ui/component.js";
 import { count, dateTime } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
@@ -65,7 +65,8 @@ export class ActivityPage extends Component {
     this.error = error;
   };
 
-  private choose = (change: Partial<Choice>) => navigate(addressOf({ ...readChoice(this.query), ...change }), true);
+  /** It starts from the address, because the property does not have the previous change until `hashchange` fires. */
+  private choose = (change: Partial<Choice>) => navigate(addressOf({ ...readChoice(currentQuery()), ...change }), true);
 
   override render() {
     const choice = readChoice(this.query);

@@ -1,1 +1,0 @@
-import{a,b}from"./chunk-E7CAYZST.js";import"./chunk-JERXAFKO.js";import"./chunk-PUZXD5EQ.js";import"./chunk-MHN7MWQS.js";import"./chunk-NADIQYQL.js";import"./chunk-DHMI3G72.js";import"./chunk-FB2UNUIO.js";import"./chunk-7LTOMD5K.js";import"./chunk-SGU7W3VT.js";import"./chunk-RJL5H7DZ.js";import"./chunk-RXPSTJXB.js";export{b as Recovery,a as recoveryPage};

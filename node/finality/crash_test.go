@@ -18,7 +18,6 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
-	"github.com/deliberd/deliberd/proof"
 )
 
 // pair is a founder on a disk that crashes, and a node that joins it and is removed.
@@ -202,17 +201,18 @@ func threeEpochs(t *testing.T, loss disktest.Loss, change int) (crashed bool) {
 	p.must(p.end(p.single)) // a node that stops in order starts again
 	p.reopen()
 	p.attested(p.single)
-	trust, err := proof.NewTrust(p.cfg.Founded)
-	p.must(err)
 	head := p.now()
 	at := machine.Checkpoint{Size: head.Size, Root: head.Root}
 	text, err := p.ProveLog(t.Context(), at, 1)
 	p.must(err)
-	p.other.trust = trust
-	p.must(p.other.CheckLog(text, at))
-	if trust.Epoch() != 3 {
-		t.Errorf("the proof leads to epoch %d", trust.Epoch())
+	// The other node also learns of epochs from its own log, so the proof goes to one that has only the genesis.
+	newcomer := &single{t: t, node: p.key()}
+	newcomer.begin(p.cfg.Founded, t.TempDir(), t.TempDir(), func(string, []byte) {})
+	p.must(newcomer.CheckLog(text, at))
+	if epoch := newcomer.Known(); epoch != 3 {
+		t.Errorf("the proof leads to epoch %d", epoch)
 	}
+	p.must(newcomer.Close())
 	left, err := bftpath.AttestKeys(p.cfg.Keys)
 	p.must(err)
 	if slices.Contains(left, first) || slices.Contains(left, second) {

@@ -73,15 +73,18 @@ func (m *Machine) leaderGone() bool {
 	return m.grounds.silent >= m.cfg.Patience/2
 }
 
-// noteAccused remembers the fixed leader for as long as this node complains about it. Raft can elect another
-// leader before the reset is complete, and the reset must not blame that one.
-func (m *Machine) noteAccused(o Observation) {
+// namedLeader is the leader that a reset on this ground is about; empty: not known. If Raft has elected
+// a second leader in the view, stops and ages may date from the first, so only the ground can tell which.
+func (m *Machine) namedLeader(cause Ground) string {
 	switch {
-	case o.Leadership == Fixed:
-		m.accused = m.leader
-	case m.stop == 0 && m.cause == NoGround:
-		m.accused = ""
+	case cause == NoGround: // this node may have heard of the next leader already
+		return ""
+	case m.fixed == "", m.fixed == m.leader, cause.Planned():
+		return m.leader
+	case cause == Silent: // only a fixed leader is timed for that
+		return m.fixed
 	}
+	return ""
 }
 
 // successor is the generation to ask for when one has failed: the next whose coordinator is

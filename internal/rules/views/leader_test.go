@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/deliberd/deliberd/pbft"
 )
 
 // newFixed is a cluster of version 3, which voter 0 leads.
@@ -332,6 +334,39 @@ func TestALeaderThatIsElectedDuringAResetIsNotBlamedForIt(t *testing.T) {
 		if blamed := c.voters.Index(p.resets[0].Leader); blamed != 0 {
 			t.Errorf("voter %d is blamed for the silence of voter 0", blamed)
 		}
+	}
+}
+
+// Voter 0 is the fixed leader. Raft elects voter 4 before anybody has asked for a reset.
+func TestAResetOfAViewWithTwoLeadersNamesOneOnlyIfTheGroundTellsWhich(t *testing.T) {
+	const nobody = pbft.Observer
+	for name, w := range map[string]struct {
+		ground         Ground
+		elected, named int
+	}{
+		"only a fixed leader can be silent":          {Silent, 4, 0},
+		"the elected leader resigns":                 {Resigned, 4, 4},
+		"the elected leader does not resign":         {Elections, 4, 4},
+		"either may have caused a stall":             {Stall, 4, nobody},
+		"the fixed leader is elected, and it stalls": {Stall, 0, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newFixed(t, 5)
+			c.see(func(o *Observation) { o.Leader, o.Leadership = c.voters.Node(w.elected), Elected })
+			c.run(time.Second)
+			witness := c.members[3]
+			for _, from := range []int{0, 1, 2, 4} {
+				stop := &Status{View: witness.View(), Stop: 1, Ground: w.ground, Leader: uint16(w.elected + 1)}
+				if err := witness.Step(c.name(from), Message{Status: stop}); err != nil {
+					t.Fatal(err)
+				}
+			}
+			c.see(func(o *Observation) { o.Excess = true }) // the others complete the reset
+			c.run(time.Second)
+			if r := witness.resets; len(r) != 1 || r[0].Ground != w.ground || c.voters.Index(r[0].Leader) != w.named {
+				t.Errorf("the resets are %+v, want one that names voter %d", r, w.named)
+			}
+		})
 	}
 }
 

@@ -75,7 +75,7 @@ type epochState struct {
 type viewState struct {
 	stranded time.Duration // see watchMajority
 	endorsed uint64        // see doubts
-	accused  string        // see noteAccused
+	fixed    string        // the fixed leader, also after Raft has elected another
 	advice   advice
 }
 
@@ -151,7 +151,9 @@ func (m *Machine) Observe(o Observation) {
 		m.announce()
 	}
 	m.leader = cmp.Or(o.Leader, m.leader)
-	m.noteAccused(o)
+	if o.Leadership == Fixed {
+		m.fixed = m.leader
+	}
 }
 
 // Leader is the last one known in this view; empty: none.

@@ -1,7 +1,6 @@
 package views
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -206,10 +205,7 @@ func (m *Machine) endView(s *Start) {
 		m.resetState = resetState{}
 	}
 	m.leader = m.stoppedLeader()
-	m.reset = &Reset{View: s.View, Base: s.Base.Head, Ground: cause, Deadline: m.grounds.deadline.limit}
-	if cause != NoGround { // otherwise it may have heard of the next leader already
-		m.reset.Leader = cmp.Or(m.accused, m.leader)
-	}
+	m.reset = &Reset{View: s.View, Base: s.Base.Head, Ground: cause, Leader: m.namedLeader(cause), Deadline: m.grounds.deadline.limit}
 	if m.grounds.seen.Alive || m.grounds.seen.Leadership == Fixed || cause == Fork {
 		m.shun(m.leader)
 	} else if m.leader != "" && !slices.Contains(m.shunned, m.leader) {

@@ -59,25 +59,27 @@ func (*blame) accused(c *checks, by *voter, id, what, reason string) {
 // reset checks a reset that a voter reports.
 func (b *blame) reset(c *checks, by *voter, after attest.View, r api.Reset) {
 	leader := c.byID(r.Leader)
-	if r.Ground == views.Resigned.String() || r.Ground == views.Elections.String() || leader == nil {
+	if r.Ground == views.Resigned.String() || r.Ground == views.Elections.String() || r.Ground == views.NoGround.String() {
 		return
 	}
 	first := !b.counted[after]
 	if b.counted[after] = true; first {
 		c.result.Resets++
 	}
-	if leader.byzantine {
-		return
-	}
-	if first && r.Ground != views.Silent.String() {
-		c.growth.honest++
-	}
 	// What went wrong under this leader is at most two deadlines and a reset ago: one until f+1 voters stop, and one
 	// until the others join them. A voter that was faulty itself may know a ground that the others did not have.
 	since := time.Now().Add(-2*c.deadline - resetTime)
+	honest := leader != nil && !leader.byzantine
+	mayBeHonest := honest || leader == nil && c.health.anyFaultySince(since)
+	if first && mayBeHonest && r.Ground != views.Silent.String() {
+		c.growth.honest++
+	}
+	if !honest {
+		return
+	}
 	explained := c.timely.After(since) || c.health.faultySince(leader, since) || c.health.faultySince(by, since)
 	lost := r.Ground == views.Silent.String() && after == attest.View{Epoch: b.starved[leader], Generation: 1}
-	if !explained && !lost && r.Ground != views.NoGround.String() {
+	if !explained && !lost {
 		c.violated(Blame, "%v has replaced honest %v for %s", by, leader, r.Ground)
 	}
 }

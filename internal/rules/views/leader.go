@@ -79,10 +79,12 @@ func (m *Machine) namedLeader(cause Ground) string {
 	switch {
 	case cause == NoGround: // this node may have heard of the next leader already
 		return ""
-	case m.fixed == "", m.fixed == m.leader, cause.Planned():
-		return m.leader
 	case cause == Silent: // only a fixed leader is timed for that
 		return m.fixed
+	case cause.Planned(): // this blames nobody, so it names the leader that was stopped
+		return m.leader
+	case m.fixed == "", m.fixed == m.leader:
+		return m.leader
 	}
 	return ""
 }

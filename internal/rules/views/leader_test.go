@@ -370,6 +370,38 @@ func TestAResetOfAViewWithTwoLeadersNamesOneOnlyIfTheGroundTellsWhich(t *testing
 	}
 }
 
+func TestAVoterThatRanNoRaftDoesNotBlameAnElectedLeaderForSilence(t *testing.T) {
+	c := newFixed(t, 5)
+	c.members[0].down = true
+	c.restart(3)
+	c.members[3].sees = Observation{Leader: c.voters.Node(4), Alive: true, Upgraded: true}
+	c.drops = func(_, _ int, m Message) bool {
+		if m.Status != nil {
+			m.Status.Leader = 5 // the others name voter 4 too
+		}
+		return false
+	}
+	c.members[3].sees.Excess = true // the reset needs its stop
+	c.runWith(patience, c.heartbeats)
+	if r := c.members[3].resets; len(r) != 1 || r[0].Ground != Silent || r[0].Leader != "" {
+		t.Errorf("its resets: %+v", r)
+	}
+}
+
+func TestAResetNamesTheLeaderOfAViewThatHadNoFixedOne(t *testing.T) {
+	c := newFixed(t, 4)
+	c.members[0].sees.Resigned = true
+	c.run(step)
+	c.see(func(o *Observation) {
+		*o = Observation{Leader: c.voters.Node(2), Alive: true, Leadership: Elected, Excess: true}
+	})
+	c.run(patience/16 + step)
+	c.wantResets(Resigned, Stall)
+	if named := c.voters.Index(c.members[3].resets[1].Leader); named != 2 {
+		t.Errorf("the second reset names voter %d", named)
+	}
+}
+
 // Only voter 2 hears the next coordinator, so it alone sees q stops while the leader is down. Its promise
 // outlasts the outage, and the others are no quorum without it.
 func TestAPromiseFromALeadersOutageEndsItsViewAfterItHasReturned(t *testing.T) {

@@ -79,8 +79,8 @@ func (m *Machine) namedLeader(cause Ground) string {
 	switch {
 	case cause == NoGround: // this node may have heard of the next leader already
 		return ""
-	case cause == Silent: // only a fixed leader is timed for that
-		return m.fixed
+	case cause == Silent && m.modern(): // only a fixed leader is timed for that, and that is the coordinator
+		return m.voters.Node(signing.Coordinator(m.voters, m.View().Generation))
 	case cause.Planned(): // this blames nobody, so it names the leader that was stopped
 		return m.leader
 	case m.fixed == "", m.fixed == m.leader:

@@ -370,7 +370,7 @@ func TestAResetOfAViewWithTwoLeadersNamesOneOnlyIfTheGroundTellsWhich(t *testing
 	}
 }
 
-func TestAVoterThatRanNoRaftDoesNotBlameAnElectedLeaderForSilence(t *testing.T) {
+func TestAVoterThatRanNoRaftBlamesTheFixedLeaderForSilence(t *testing.T) {
 	c := newFixed(t, 5)
 	c.members[0].down = true
 	c.restart(3)
@@ -383,7 +383,7 @@ func TestAVoterThatRanNoRaftDoesNotBlameAnElectedLeaderForSilence(t *testing.T) 
 	}
 	c.members[3].sees.Excess = true // the reset needs its stop
 	c.runWith(patience, c.heartbeats)
-	if r := c.members[3].resets; len(r) != 1 || r[0].Ground != Silent || r[0].Leader != "" {
+	if r := c.members[3].resets; len(r) != 1 || r[0].Ground != Silent || r[0].Leader != c.voters.Node(0) {
 		t.Errorf("its resets: %+v", r)
 	}
 }
@@ -399,6 +399,25 @@ func TestAResetNamesTheLeaderOfAViewThatHadNoFixedOne(t *testing.T) {
 	c.wantResets(Resigned, Stall)
 	if named := c.voters.Index(c.members[3].resets[1].Leader); named != 2 {
 		t.Errorf("the second reset names voter %d", named)
+	}
+}
+
+func TestSilenceIsThatOfTheViewsOwnFixedLeader(t *testing.T) {
+	c := newFixed(t, 4)
+	c.members[0].sees.Resigned = true
+	c.run(step)
+	c.members[1].down = true
+	c.runWith(patience, c.heartbeats)
+	c.wantResets(Resigned, Silent)
+	if named := c.voters.Index(c.members[3].resets[1].Leader); named != 1 {
+		t.Errorf("the second reset names voter %d", named)
+	}
+}
+
+func TestAFalseGroundNamesNoCoordinatorBeforeLeadersAreFixed(t *testing.T) {
+	c := newCluster(t, 4)
+	if named := c.voters.Index(c.members[3].namedLeader(Silent)); named != 1 {
+		t.Errorf("voter %d is named, and voter 1 leads", named)
 	}
 }
 

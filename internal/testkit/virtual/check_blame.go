@@ -14,7 +14,7 @@ import (
 // blame checks what honest voters hold against each other.
 type blame struct {
 	last    map[*voter]*api.Reset
-	counted map[attest.View]bool // the views whose leader has been replaced
+	counted map[attest.View]bool // the views that a counted reset has begun
 	leader  *voter               // the last one
 	starved map[*voter]uint64    // the epoch that each has begun late because of a Byzantine leader
 }
@@ -46,7 +46,7 @@ func (b *blame) check(c *checks, v *voter, p *process) {
 		b.last, b.counted = map[*voter]*api.Reset{}, map[attest.View]bool{}
 	}
 	b.last[v] = standing.LastReset
-	b.reset(c, v, attest.View{Epoch: standing.Epoch, Generation: standing.Generation}, *standing.LastReset)
+	b.reset(c, v, *v.reset.Load(), *standing.LastReset)
 }
 
 // accused is for what no fault of an honest voter can explain.

@@ -5,6 +5,7 @@ package virtual
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net/netip"
 	"os"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/testkit/memnet"
@@ -61,6 +63,7 @@ type voter struct {
 	reading  atomic.Pointer[time.Time]        // since when a read waits there; nil: none does
 	removed  atomic.Bool                      // the operators have begun to remove it
 	rebuff   atomic.Pointer[Rebuff]           // that it plays now
+	reset    atomic.Pointer[attest.View]      // that its last reset has begun
 }
 
 // process is a node between a start and a stop.
@@ -179,7 +182,7 @@ func (c *cluster) config(v *voter) node.Config {
 	}
 	cfg := node.Config{
 		Dir: v.drive.dir, Listen: []string{v.address()}, Announce: []string{v.address()}, Dialer: c.network.From(v.host),
-		Timing: timing, Clock: v.now, Logger: c.trace.logger(v.String()),
+		Timing: timing, Clock: v.now, Logger: slog.New(resetLog{c.trace.logger(v.String()).Handler(), &v.reset}),
 	}
 	if c.plan.Grown {
 		cfg.HTTP = v.door()

@@ -216,6 +216,10 @@ func (d *driver) do(r views.Ready) {
 			d.fail(errors.Join(err, d.enter(false)))
 			return
 		}
+		if report := r.Journal.Report; report != nil {
+			d.log.Info("this voter has reported for a reset, and signs no checkpoints until that or a later generation starts",
+				"epoch", report.View.Epoch, "promised_generation", report.View.Generation)
+		}
 		d.machine.Advance()
 	}
 	if r.Begin != nil {

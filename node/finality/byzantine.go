@@ -3,6 +3,7 @@
 package finality
 
 import (
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -23,4 +24,12 @@ func (s *Service) KeepKey() (key KeptKey, ok bool) {
 		return nil
 	})
 	return key, ok
+}
+
+// LastReset returns this node's last reset, or nil, and the view that it has begun. The status cannot
+// tell that view: it lists a reset at once, but has the view of the last checkpoint.
+func (s *Service) LastReset() (*api.Reset, attest.View) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.lastReset, s.resetTo
 }

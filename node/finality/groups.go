@@ -230,5 +230,6 @@ func (d *driver) wasReset(r views.Reset) {
 	defer d.mu.Unlock()
 	d.resets++
 	d.lastReset = &api.Reset{Ground: r.Ground.String(), Leader: r.Leader, AtMS: time.Now().UnixMilli()}
+	d.resetTo = r.View
 	d.diverged, d.behind = nil, time.Now()
 }

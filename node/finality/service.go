@@ -92,6 +92,7 @@ type Service struct {
 	lacks      time.Time       // since when a quorum has certified more than this node has; zero: it has not
 	resets     uint64
 	lastReset  *api.Reset
+	resetTo    attest.View // that lastReset has begun
 
 	dumps []*dumped
 	early []attest.Signed // of copies of the state that this node has not made

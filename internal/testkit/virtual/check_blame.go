@@ -38,15 +38,15 @@ func (b *blame) check(c *checks, v *voter, p *process) {
 	for _, g := range proofs {
 		b.accused(c, v, g.NodeID, "holds an equivocation proof against", "")
 	}
-	standing, _ := parts.Finality.Standing(0)
-	if standing == nil || standing.LastReset == nil || standing.LastReset == b.last[v] {
+	reset, begun := parts.Finality.LastReset()
+	if reset == nil || reset == b.last[v] {
 		return
 	}
 	if b.last == nil {
 		b.last, b.counted = map[*voter]*api.Reset{}, map[attest.View]bool{}
 	}
-	b.last[v] = standing.LastReset
-	b.reset(c, v, *v.reset.Load(), *standing.LastReset)
+	b.last[v] = reset
+	b.reset(c, v, begun, *reset)
 }
 
 // accused is for what no fault of an honest voter can explain.

@@ -5,7 +5,6 @@ package virtual
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"net/netip"
 	"os"
 	"slices"
@@ -16,7 +15,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/testkit/memnet"
@@ -63,7 +61,6 @@ type voter struct {
 	reading  atomic.Pointer[time.Time]        // since when a read waits there; nil: none does
 	removed  atomic.Bool                      // the operators have begun to remove it
 	rebuff   atomic.Pointer[Rebuff]           // that it plays now
-	reset    atomic.Pointer[attest.View]      // that its last reset has begun
 }
 
 // process is a node between a start and a stop.
@@ -182,7 +179,7 @@ func (c *cluster) config(v *voter) node.Config {
 	}
 	cfg := node.Config{
 		Dir: v.drive.dir, Listen: []string{v.address()}, Announce: []string{v.address()}, Dialer: c.network.From(v.host),
-		Timing: timing, Clock: v.now, Logger: slog.New(resetLog{c.trace.logger(v.String()).Handler(), &v.reset}),
+		Timing: timing, Clock: v.now, Logger: c.trace.logger(v.String()),
 	}
 	if c.plan.Grown {
 		cfg.HTTP = v.door()

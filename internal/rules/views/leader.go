@@ -76,14 +76,15 @@ func (m *Machine) leaderGone() bool {
 // namedLeader is the leader that a reset on this ground is about; empty: not known. If Raft has elected
 // a second leader in the view, stops and ages may date from the first, so only the ground can tell which.
 func (m *Machine) namedLeader(cause Ground) string {
+	coordinator := m.voters.Node(signing.Coordinator(m.voters, m.View().Generation))
 	switch {
 	case cause == NoGround: // this node may have heard of the next leader already
 		return ""
 	case cause == Silent && m.modern(): // only a fixed leader is timed for that, and that is the coordinator
-		return m.voters.Node(signing.Coordinator(m.voters, m.View().Generation))
+		return coordinator
 	case cause.Planned(): // this blames nobody, so it names the leader that was stopped
 		return m.leader
-	case m.fixed == "", m.fixed == m.leader:
+	case !m.wasFixed, m.leader == coordinator:
 		return m.leader
 	}
 	return ""

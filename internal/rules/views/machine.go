@@ -75,7 +75,7 @@ type epochState struct {
 type viewState struct {
 	stranded time.Duration // see watchMajority
 	endorsed uint64        // see doubts
-	fixed    string        // the fixed leader, also after Raft has elected another
+	wasFixed bool          // the coordinator has led, even if Raft has since elected another
 	advice   advice
 }
 
@@ -152,7 +152,7 @@ func (m *Machine) Observe(o Observation) {
 	}
 	m.leader = cmp.Or(o.Leader, m.leader)
 	if o.Leadership == Fixed {
-		m.fixed = m.leader
+		m.wasFixed = true
 	}
 }
 

@@ -95,6 +95,12 @@ func inGeneration(generation uint64, from int) edit {
 	}
 }
 
+func promising(node string, at int, epoch, generation uint64) edit {
+	return func(h *history.History) {
+		h.Promises = append(h.Promises, history.Promise{At: seconds(at), Node: node, Epoch: epoch, Generation: generation})
+	}
+}
+
 func TestBlamingACorrectLeaderInATimelyPeriodFails(t *testing.T) {
 	attack := attacking(2, "n4")
 	observer := eachSample("n5", 0, 40, func(s *history.Sample) { s.Role = "observer" })
@@ -155,6 +161,42 @@ func TestAResetOutsideATimelyPeriodIsExcusedWithItsCause(t *testing.T) {
 		v := verdictOf(h, "no-blame")
 		if v.Violations > 0 || len(v.Excused) != 1 || !strings.Contains(v.Excused[0], cause) {
 			t.Errorf("%s: %+v", cause, v)
+		}
+	}
+}
+
+// A voter that has reported alone during an outage signs nothing afterwards, so one more fault stalls the view.
+func TestAPromiseFromAnOutageCountsAsAFaultUntilItsGenerationStarts(t *testing.T) {
+	attack, outage, promise := attacking(2, "n4"), killed("n1", 10, 13), promising("n2", 12, 0, 1)
+	const alone = "n2 signed nothing after its promise at 12.0s (n1 was down or catching up from 10.0s to 13.0s)"
+	for cause, h := range map[string]*history.History{
+		alone + ", and n4 was Byzantine": blamed(4, attack, outage, promise, inGeneration(1, 30)),
+		alone + ", and n3 was down":      blamed(4, outage, promise, killed("n3", 26, 29)),
+		alone: blamed(4, attack, outage, promising("n2", 12, 0, 2), promising("n2", 13, 0, 3),
+			inGeneration(1, 14)),
+		"at 19.0s (n1 was down": blamed(4, attack, outage, promising("n2", 19, 0, 1)),
+		"(n3 was down or catching up from 10.0s to 13.0s, and n4 was Byzantine)": blamed(4, attack,
+			killed("n3", 10, 13), promise),
+	} {
+		v := verdictOf(h, "no-blame")
+		if v.Violations > 0 || len(v.Excused) != 1 || !strings.Contains(v.Excused[0], cause) {
+			t.Errorf("%s: %+v", cause, v)
+		}
+	}
+	for name, h := range map[string]*history.History{
+		"there is no other fault":      blamed(4, outage, promise),
+		"the leader alone has one":     blamed(4, outage, promising("n1", 14, 0, 1)),
+		"two faults among seven":       blamed(7, attack, outage, promise),
+		"it had no cause":              blamed(4, attack, promise),
+		"it came long after the cause": blamed(4, attack, outage, promising("n2", 20, 0, 1)),
+		"it is part of the reset":      blamed(4, attack, outage, promising("n2", 29, 0, 1), promising("n3", 29, 0, 1)),
+		"it came after the reset":      blamed(4, attack, killed("n1", 32, 35), promising("n2", 34, 0, 2)),
+		"its generation has started":   blamed(4, attack, outage, promise, inGeneration(1, 14)),
+		"it is of another epoch":       blamed(4, attack, outage, promising("n2", 12, 1, 1)),
+		"a later attacker claims one":  blamed(4, attacking(31, "n4"), outage, promising("n4", 12, 0, 1), killed("n3", 26, 29)),
+	} {
+		if v := verdictOf(h, "no-blame"); v.Violations != 1 || len(v.Excused) > 0 {
+			t.Errorf("%s: %+v", name, v)
 		}
 	}
 }

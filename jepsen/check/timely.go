@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -34,29 +35,81 @@ func newTimeliness(h *history.History, correct []history.Sample) timeliness {
 // period the voters time an item for D, wait up to D/2 for each of at most f coordinators that send no start,
 // and reset within R.
 func (t timeliness) breach(s history.Sample) string {
-	r, voters := s.LastReset, votersOf(t.h, s.Epoch)
-	f := (len(voters) - 1) / 3
-	period := t.deadline + time.Duration(min(t.skipped(s), f))*t.deadline/2 + resetTime
-	overlaps := func(from, to time.Duration) bool { return from <= r.At && r.At <= to+period }
-	missing := t.byzantine(voters, r.At)
+	voters := votersOf(t.h, s.Epoch)
+	skipped := min(t.skipped(s), tolerated(voters))
+	p := period{
+		leader: s.LastReset.Leader, voters: voters,
+		end: s.LastReset.At, length: t.deadline + time.Duration(skipped)*t.deadline/2 + resetTime,
+	}
+	return t.breachIn(p, t.promised(s, voters))
+}
+
+// period is the time in which the voters have come to stop a leader.
+type period struct {
+	leader      string
+	voters      map[string]bool
+	end, length time.Duration
+}
+
+func (p period) overlaps(from, to time.Duration) bool { return from <= p.end && p.end <= to+p.length }
+
+// tolerated is f.
+func tolerated(voters map[string]bool) int { return (len(voters) - 1) / 3 }
+
+// breachIn says why a period was not timely, and is empty if it was. notSigning describes
+// the voters that were running, but could not sign.
+func (t timeliness) breachIn(p period, notSigning map[string]string) string {
+	missing := t.byzantine(p.voters, p.end)
 	for _, a := range t.absences {
 		switch {
-		case !overlaps(a.from, a.to):
-		case a.node == r.Leader:
+		case !p.overlaps(a.from, a.to):
+		case a.node == p.leader:
 			return a.String()
-		case voters[a.node] && missing[a.node] == "":
+		case p.voters[a.node] && missing[a.node] == "":
 			missing[a.node] = a.String()
 		}
 	}
-	if len(missing) > f {
+	for node, cause := range notSigning {
+		missing[node] = cmp.Or(missing[node], cause)
+	}
+	if len(missing) > tolerated(p.voters) {
 		return strings.Join(slices.Sorted(maps.Values(missing)), ", and ")
 	}
 	for _, fault := range injected(t.h, false) {
-		if !isRestart(fault) && overlaps(fault.Start, fault.End) { // the history does not say whom else it has affected
+		if !isRestart(fault) && p.overlaps(fault.Start, fault.End) { // the history does not say whom else it has affected
 			return fmt.Sprintf("%s lasted from %.1fs to %.1fs", fault.Nemesis, fault.Start.Seconds(), fault.End.Seconds())
 		}
 	}
 	return ""
+}
+
+// promised describes the correct voters that could not sign in the view that a sample's last reset has ended,
+// because they had promised a later one. Every reset begins with promises, so a promise counts only if the
+// period before it was not timely.
+func (t timeliness) promised(s history.Sample, voters map[string]bool) map[string]string {
+	found, byzantine, ended := map[string]string{}, faulty(t.h), t.endedGeneration(s)
+	for _, promise := range t.h.Promises {
+		binding := promise.Epoch == s.Epoch && promise.Generation > ended && promise.At <= s.LastReset.At
+		if !binding || byzantine[promise.Node] || found[promise.Node] != "" {
+			continue
+		}
+		before := period{leader: s.LastReset.Leader, voters: voters, end: promise.At, length: t.deadline + resetTime}
+		if cause := t.breachIn(before, nil); cause != "" {
+			found[promise.Node] = fmt.Sprintf("%s signed nothing after its promise at %.1fs (%s)",
+				promise.Node, promise.At.Seconds(), cause)
+		}
+	}
+	return found
+}
+
+// endedGeneration is the one in which a sample's node was before its last reset.
+func (t timeliness) endedGeneration(s history.Sample) (generation uint64) {
+	for _, other := range t.correct {
+		if other.Node == s.Node && other.Epoch == s.Epoch && other.At < s.At {
+			generation = max(generation, other.Generation)
+		}
+	}
+	return generation
 }
 
 // skipped counts the generations that a sample's last reset has passed over. A node lists a reset before it

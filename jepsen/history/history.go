@@ -26,6 +26,7 @@ type History struct {
 	Usage   map[string]Usage `json:"usage,omitempty"` // by node
 
 	Instances []Instance `json:"instances,omitempty"` // of PBFT, in the order in which they started
+	Promises  []Promise  `json:"promises,omitempty"`  // by node, each in the order of time
 }
 
 // Demands are what a schedule requires of the cluster while its faults last. Zero is nothing.

@@ -52,17 +52,19 @@ type trace struct {
 	starts []time.Duration
 }
 
-// ReadTraces sets the history's instances from NAME.log of each node that has one.
-// It skips all lines but whole PBFT trace records in JSON.
+// ReadTraces sets the history's instances and promises from NAME.log of each node that has one.
+// It skips all lines but whole records of these in JSON.
 func (r *Recorder) ReadTraces(logs fs.FS) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	traces := map[string]*trace{}
+	r.h.Promises = nil
 	for _, node := range slices.Sorted(maps.Values(r.h.IDs)) {
 		log, err := fs.ReadFile(logs, node+".log")
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
+		r.h.Promises = append(r.h.Promises, promisesIn(log, node, r.began)...)
 		for line := range bytes.Lines(log) {
 			var record traceRecord
 			if !bytes.Contains(line, []byte(`"msg":"pbft"`)) || json.Unmarshal(line, &record) != nil {

@@ -77,9 +77,12 @@ func (m *Machine) leaderGone() bool {
 // a second leader in the view, stops and ages may date from the first, so only the ground can tell which.
 func (m *Machine) namedLeader(cause Ground) string {
 	coordinator := m.voters.Node(signing.Coordinator(m.voters, m.View().Generation))
+	alwaysElected := !m.wasFixed && m.grounds.seen.Leadership == Elected
 	switch {
 	case cause == NoGround: // this node may have heard of the next leader already
 		return ""
+	case alwaysElected: // a Byzantine voter may give any ground
+		return m.leader
 	case cause == Silent && m.modern(): // only a fixed leader is timed for that, and that is the coordinator
 		return coordinator
 	case cause.Planned(): // this blames nobody, so it names the leader that was stopped

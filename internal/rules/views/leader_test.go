@@ -421,6 +421,15 @@ func TestAFalseGroundNamesNoCoordinatorBeforeLeadersAreFixed(t *testing.T) {
 	}
 }
 
+func TestAFalseGroundNamesNoCoordinatorInTheViewOfTheUpgrade(t *testing.T) {
+	c := newCluster(t, 4)
+	c.see(func(o *Observation) { o.Leadership, o.Upgraded = Elected, true })
+	c.run(step)
+	if named := c.voters.Index(c.members[3].namedLeader(Silent)); named != 1 {
+		t.Errorf("voter %d is named, and voter 1 leads", named)
+	}
+}
+
 // Only voter 2 hears the next coordinator, so it alone sees q stops while the leader is down. Its promise
 // outlasts the outage, and the others are no quorum without it.
 func TestAPromiseFromALeadersOutageEndsItsViewAfterItHasReturned(t *testing.T) {

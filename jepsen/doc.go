@@ -72,9 +72,9 @@
 // may wait for its start. The report gives the cause. A restarted voter is faulty until its attested log is at most 1 s
 // behind, but for no longer than the progress bound. A voter is also faulty while it attests nothing for more than D/2
 // and, by the kernel's count, waits for a processor for more than half of that time. A voter that has promised a later
-// generation signs nothing, so it counts among the faulty ones, but only if a reset would have been excused at the time
-// of that promise. The harness reads promises from the nodes' logs. Nothing excuses flooding. Delays of the machine's
-// disk are not measured.
+// generation signs nothing, so it counts among the faulty ones, but only if a reset of this leader would have been
+// excused at the time of that promise. The harness reads promises from the nodes' logs. Nothing excuses flooding. A
+// reset that names no leader is not judged, and delays of the machine's disk are not measured.
 //
 // # Sustained attacks
 //

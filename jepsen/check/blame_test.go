@@ -168,12 +168,18 @@ func TestAResetOutsideATimelyPeriodIsExcusedWithItsCause(t *testing.T) {
 // A voter that has reported alone during an outage signs nothing afterwards, so one more fault stalls the view.
 func TestAPromiseFromAnOutageCountsAsAFaultUntilItsGenerationStarts(t *testing.T) {
 	attack, outage, promise := attacking(2, "n4"), killed("n1", 10, 13), promising("n2", 12, 0, 1)
+	stillClosing := eachSample("n1", 0, 2, func(s *history.Sample) { s.Generation, s.Closing = 2, true })
+	inNext := func(node string, from, to int) edit {
+		return eachSample(node, from, to, func(s *history.Sample) { s.Generation = 1 })
+	}
 	const alone = "n2 signed nothing after its promise at 12.0s (n1 was down or catching up from 10.0s to 13.0s)"
 	for cause, h := range map[string]*history.History{
 		alone + ", and n4 was Byzantine": blamed(4, attack, outage, promise, inGeneration(1, 30)),
 		alone + ", and n3 was down":      blamed(4, outage, promise, killed("n3", 26, 29)),
 		alone: blamed(4, attack, outage, promising("n2", 12, 0, 2), promising("n2", 13, 0, 3),
 			inGeneration(1, 14)),
+		"stall: " + alone:       blamed(4, attack, outage, promise, stillClosing),
+		"n2 signed nothing":     blamed(4, attack, outage, promise, inNext("n3", 29, 40)),
 		"at 19.0s (n1 was down": blamed(4, attack, outage, promising("n2", 19, 0, 1)),
 		"(n3 was down or catching up from 10.0s to 13.0s, and n4 was Byzantine)": blamed(4, attack,
 			killed("n3", 10, 13), promise),
@@ -192,6 +198,8 @@ func TestAPromiseFromAnOutageCountsAsAFaultUntilItsGenerationStarts(t *testing.T
 		"it is part of the reset":      blamed(4, attack, outage, promising("n2", 29, 0, 1), promising("n3", 29, 0, 1)),
 		"it came after the reset":      blamed(4, attack, killed("n1", 32, 35), promising("n2", 34, 0, 2)),
 		"its generation has started":   blamed(4, attack, outage, promise, inGeneration(1, 14)),
+		"it has started elsewhere":     blamed(4, attack, outage, promise, inNext("n3", 14, 40)),
+		"it has just started here":     blamed(4, attack, outage, promise, inNext("n1", 29, 40)),
 		"it is of another epoch":       blamed(4, attack, outage, promising("n2", 12, 1, 1)),
 		"a later attacker claims one":  blamed(4, attacking(31, "n4"), outage, promising("n4", 12, 0, 1), killed("n3", 26, 29)),
 	} {

@@ -41,7 +41,7 @@ func (t timeliness) breach(s history.Sample) string {
 		leader: s.LastReset.Leader, voters: voters,
 		end: s.LastReset.At, length: t.deadline + time.Duration(skipped)*t.deadline/2 + resetTime,
 	}
-	return t.breachIn(p, t.promised(s, voters))
+	return cmp.Or(t.breachIn(p, nil), t.breachIn(p, t.promised(s, voters)))
 }
 
 // period is the time in which the voters have come to stop a leader.
@@ -85,7 +85,8 @@ func (t timeliness) breachIn(p period, notSigning map[string]string) string {
 
 // promised describes the correct voters that could not sign in the view that a sample's last reset has ended,
 // because they had promised a later one. Every reset begins with promises, so a promise counts only if the
-// period before it was not timely.
+// period before it was not timely. That period is judged for the same leader even if it did not lead yet, because
+// voters skip a generation only if its coordinator fails them.
 func (t timeliness) promised(s history.Sample, voters map[string]bool) map[string]string {
 	found, byzantine, ended := map[string]string{}, faulty(t.h), t.endedGeneration(s)
 	for _, promise := range t.h.Promises {
@@ -102,10 +103,12 @@ func (t timeliness) promised(s history.Sample, voters map[string]bool) map[strin
 	return found
 }
 
-// endedGeneration is the one in which a sample's node was before its last reset.
+// endedGeneration is the one that a sample's last reset has ended. The node may not have begun it, so the samples
+// of other nodes count too, unless they are so recent that they may show the next generation already.
 func (t timeliness) endedGeneration(s history.Sample) (generation uint64) {
 	for _, other := range t.correct {
-		if other.Node == s.Node && other.Epoch == s.Epoch && other.At < s.At {
+		earlier := other.At < s.LastReset.At-resetTime || other.Node == s.Node && other.At < s.At
+		if earlier && other.Epoch == s.Epoch && !other.Closing {
 			generation = max(generation, other.Generation)
 		}
 	}

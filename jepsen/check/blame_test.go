@@ -209,6 +209,25 @@ func TestAPromiseFromAnOutageCountsAsAFaultUntilItsGenerationStarts(t *testing.T
 	}
 }
 
+func TestAGenerationOfAnEarlierEpochDoesNotEndAPromise(t *testing.T) {
+	h := blamed(4, attacking(2, "n4"), killed("n1", 10, 13), promising("n2", 12, 1, 1), inGeneration(1, 0), inGeneration(0, 9))
+	for i, s := range h.Samples {
+		if s.At >= seconds(9) {
+			h.Samples[i].Epoch++
+		}
+	}
+	if v := verdictOf(h, "no-blame"); v.Violations > 0 || len(v.Excused) != 1 {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestAnExcuseNamesPromisesOnlyIfItNeedsThem(t *testing.T) {
+	v := verdictOf(blamed(4, attacking(2, "n4"), killed("n2", 26, 29), promising("n3", 29, 0, 1)), "no-blame")
+	if len(v.Excused) != 1 || strings.Contains(v.Excused[0], "promise") {
+		t.Errorf("%+v", v)
+	}
+}
+
 func TestAnExcusedResetDoesNotHideALaterOne(t *testing.T) {
 	earlier := eachSample("n2", 7, 30, func(s *history.Sample) {
 		s.LastReset = history.Reset{At: seconds(7), Leader: "n1", Ground: "stall"}

@@ -63,9 +63,16 @@ const (
 
 // Found is the files that find prints, or runs a command on.
 type Found struct {
+	Selection
 	Roots      []string
-	Names      []string // globs, of which each file's name matches one; empty: any name
-	Disposable bool     // deleting them loses no work
+	Disposable bool // deleting them loses no work
+}
+
+// Selection is what holds for every file that passes find's tests. Its zero value stands for any file.
+type Selection struct {
+	Names       []string // globs, of which each file's name matches one; empty: any name
+	Directories bool     // each is a directory
+	Empty       bool     // each is an empty file or an empty directory
 }
 
 // Search is a recursive search, such as `grep -r`.

@@ -9,9 +9,9 @@ import (
 
 // The words of find's expressions that change nothing, by what follows them.
 const (
-	findFlags = `-a -and -ls -prune -quit -empty -true -false -depth -xdev -mount
+	findFlags = `-a -and -ls -prune -quit -true -false -depth -xdev -mount
 		-readable -writable -executable -nouser -nogroup -daystart -noleaf`
-	findTexts = `-path -ipath -wholename -iwholename -regex -iregex -regextype -lname -ilname -type -xtype
+	findTexts = `-path -ipath -wholename -iwholename -regex -iregex -regextype -lname -ilname -xtype
 		-maxdepth -mindepth -size -perm -user -group -uid -gid -links -inum -mtime -mmin -atime -amin -ctime -cmin
 		-newermt -newerct -newerat`
 	findFiles = "-newer -anewer -cnewer -samefile"
@@ -32,26 +32,25 @@ func readFind(c *call) {
 	}
 	c.Found = &Found{Roots: slices.Clone(c.Files)}
 	e := expression{call: c, words: words}
-	names := e.alternatives(nil)
+	passed := e.alternatives(Selection{})
 	for len(e.words) > 0 { // after a parenthesis too many
-		names = e.alternatives(nil)
+		passed = e.alternatives(Selection{})
 	}
 	if len(e.acted) > 0 {
-		names = anyOf(e.acted)
+		passed = anyOf(e.acted)
 	}
-	c.Found.Names = names
+	c.Found.Selection = passed
 	c.Found.Disposable = !c.Follows && (c.disposable(c.Found.Roots...) || c.disposableByName(c.Found))
 	if e.deletes && !c.Found.Disposable {
 		c.Does |= Destroy
 	}
 }
 
-// expression follows find's expression. Its lists of globs say which names a file can have at some point in it,
-// and nil stands for any name.
+// expression follows find's expression. Each [Selection] says what is known of a file at some point in it.
 type expression struct {
 	call    *call
-	words   []string   // the rest
-	acted   [][]string // the names at each action
+	words   []string    // the rest
+	acted   []Selection // at each action
 	deletes bool
 }
 
@@ -61,33 +60,37 @@ func (e *expression) next() string {
 	return word
 }
 
-// alternatives reads up to a closing parenthesis, and returns the names of the files that pass.
-func (e *expression) alternatives(given []string) []string {
-	var branches [][]string
-	names := given
+// alternatives reads up to a closing parenthesis, and returns what is known of the files that pass.
+func (e *expression) alternatives(given Selection) Selection {
+	var branches []Selection
+	files := given
 	for len(e.words) > 0 {
 		word := e.next()
 		if word == ")" {
 			break
 		}
 		if among(word, "-o -or ,") {
-			branches, names = append(branches, names), given
+			branches, files = append(branches, files), given
 		} else {
-			names = e.primary(word, names)
+			files = e.primary(word, files)
 		}
 	}
-	return anyOf(append(branches, names))
+	return anyOf(append(branches, files))
 }
 
-// primary reads one test or action, and returns the names of the files that pass it.
-func (e *expression) primary(word string, names []string) []string {
+// primary reads one test or action, and returns what is known of the files that pass it.
+func (e *expression) primary(word string, files Selection) Selection {
 	switch {
 	case word == "(":
-		return e.alternatives(names)
+		return e.alternatives(files)
 	case among(word, "! -not"):
-		e.primary(e.next(), names)
+		e.primary(e.next(), files)
 	case among(word, "-name -iname"):
-		return []string{e.next()}
+		files.Names = []string{e.next()}
+	case word == "-type":
+		files.Directories = e.next() == "d"
+	case word == "-empty":
+		files.Empty = true
 	case among(word, findFlags):
 	case among(word, findTexts):
 		e.next()
@@ -96,7 +99,7 @@ func (e *expression) primary(word string, names []string) []string {
 	case word == "-follow":
 		e.call.Follows = true
 	case among(word, "-print -print0 -printf"):
-		if e.acted = append(e.acted, names); word == "-printf" {
+		if e.acted = append(e.acted, files); word == "-printf" {
 			e.next()
 		}
 	case among(word, "-exec -execdir"):
@@ -106,25 +109,31 @@ func (e *expression) primary(word string, names []string) []string {
 			}
 			last = word
 		}
-		e.acted, e.call.Action = append(e.acted, names), nil
+		e.acted, e.call.Action = append(e.acted, files), nil
 	case word == "-delete":
-		e.acted, e.deletes, e.call.refused = append(e.acted, names), true, true
+		e.acted, e.deletes, e.call.refused = append(e.acted, files), true, true
 	default:
-		e.acted, e.call.Files, e.call.refused = append(e.acted, nil), append(e.call.Files, word), true
+		e.acted, e.call.Files, e.call.refused = append(e.acted, Selection{}), append(e.call.Files, word), true
 	}
-	return names
+	return files
 }
 
 // maxGlobs bounds a list of names.
 const maxGlobs = 64
 
-func anyOf(lists [][]string) (names []string) {
-	for _, list := range lists {
-		if names = append(names, list...); list == nil || len(names) > maxGlobs {
-			return nil
+// anyOf is what is known of a file that is in at least one of some selections.
+func anyOf(selections []Selection) Selection {
+	all := Selection{Directories: true, Empty: true}
+	named := true
+	for _, one := range selections {
+		all.Directories = all.Directories && one.Directories
+		all.Empty = all.Empty && one.Empty
+		all.Names = append(all.Names, one.Names...)
+		if named = named && one.Names != nil && len(all.Names) <= maxGlobs; !named {
+			all.Names = nil
 		}
 	}
-	return names
+	return all
 }
 
 var nameOrEnding = lazyregexp.New(`^(\*\.)?[\w.-]+$`)

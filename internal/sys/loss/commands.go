@@ -36,7 +36,7 @@ func (e examiner) ofCommand(parts []agentcall.Part) survey {
 	p := parts[len(parts)-1]
 	about := agentcall.About(p)
 	if find, ok := deletingFind(parts); ok {
-		return e.ofFind(find, replaced(p) == nil)
+		return e.ofFind(find, p)
 	}
 	installed := !strings.Contains(p.Words[0], "/") || among(filepath.Dir(p.Words[0]), "/bin /usr/bin")
 	redirects := func(set string) bool { return strings.HasPrefix(set, "GIT_") || replacesPath(set) }
@@ -240,61 +240,4 @@ func (e examiner) ofCopy(dir string, p agentcall.Part, targets []string) (found 
 		}}))
 	}
 	return found
-}
-
-// deletingFind returns the find whose files the last part deletes or replaces, as by -delete, -exec rm or xargs rm.
-func deletingFind(parts []agentcall.Part) (agentcall.Part, bool) {
-	n := len(parts) - 1
-	about := agentcall.About(parts[n])
-	if about.Command.Found != nil {
-		return parts[n], slices.Contains(parts[n].Words, "-delete")
-	}
-	removed := about.Command.Written
-	if parts[n].Words[0] != "rm" {
-		removed = replaced(parts[n])
-	}
-	if n == 0 || !about.Wrapped || !slices.Equal(removed, []string{"{}"}) {
-		return agentcall.Part{}, false
-	}
-	if n > 1 && about.Piped && slices.Index(parts[n-1].Words, "xargs") == 0 {
-		n--
-	}
-	return parts[n-1], agentcall.About(parts[n-1]).Command.Found != nil
-}
-
-// ofFind goes by the names that find selects. Its other tests may spare some of those files.
-// A command that deletes may take all below a directory with it, and one that replaces files does not.
-func (e examiner) ofFind(find agentcall.Part, deletes bool) survey {
-	about := agentcall.About(find)
-	if slices.Contains(find.Words, "-empty") || !deletes && strings.Contains(strings.Join(find.Words, " ")+" ", " -type d ") {
-		return survey{}
-	}
-	var t target
-	for _, dir := range about.Dirs {
-		for _, root := range about.Command.Found.Roots {
-			t.paths = append(t.paths, protect.Resolve(dir, root)[0])
-		}
-	}
-	if globs := about.Command.Found.Names; len(globs) > 0 {
-		t.only = func(file string) bool {
-			names := namesIn(e.stock.place.RootOf(filepath.Dir(file)), file)
-			if !deletes {
-				names = names[len(names)-1:]
-			}
-			return slices.ContainsFunc(names, func(name string) bool { return mayMatch(globs, name) })
-		}
-	}
-	found := e.stock.survey(e.ctx, t)
-	// At a repository's root, it may also select git's own files.
-	atRoot := slices.ContainsFunc(t.paths, func(dir string) bool { return exists(filepath.Join(dir, ".git")) })
-	exact := len(t.paths) > 0 && (!find.Opaque || about.Literal) && !about.Command.Follows && !slices.Contains(find.Words, "-printf")
-	found.complete = found.complete && exact && !atRoot
-	return found
-}
-
-func mayMatch(globs []string, name string) bool {
-	return slices.ContainsFunc(globs, func(glob string) bool {
-		matches, _ := filepath.Match(strings.ToLower(strings.ReplaceAll(glob, "[!", "[^")), strings.ToLower(name))
-		return matches
-	})
 }

@@ -55,7 +55,26 @@ func (c *call) targets() []string {
 	if c.name == "mv" {
 		return slices.Concat(sources, c.landing(sources, target))
 	}
+	if c.name == "cp" && c.has("--parents") || c.name == "rsync" && c.has("-R --relative") {
+		return c.landingWithParents(sources, target)
+	}
 	return c.landing(sources, target)
+}
+
+// landingWithParents puts each source's whole path below the target. For rsync, that path starts after a host or a /./.
+func (c *call) landingWithParents(sources []string, target string) (files []string) {
+	for _, source := range sources {
+		if c.name == "rsync" {
+			if isRemote(source) {
+				_, source, _ = strings.Cut(source, ":")
+			}
+			if _, kept, marked := strings.Cut(source, "/./"); marked {
+				source = kept
+			}
+		}
+		files = append(files, strings.TrimSuffix(target, "/")+"/"+strings.Trim(source, "/"))
+	}
+	return files
 }
 
 // landing is the target itself, unless that is a directory for the sources.

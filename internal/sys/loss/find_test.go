@@ -1,15 +1,8 @@
 package loss
 
-import (
-	"os"
-	"os/exec"
-	"strings"
-	"testing"
-)
+import "testing"
 
-// Each line also runs, so that the real programs confirm which work it loses.
 func TestACommandOfFindDestroysTheWorkThatItReaches(t *testing.T) {
-	work := []string{"docs/Bücher.md", "notes.md", "src/edited.go"}
 	for want, lines := range map[string][]string{
 		"": {
 			`find src -type d -exec cp clean.go {} \;`, `find . -type d | xargs -I{} cp clean.go {}`,
@@ -34,22 +27,7 @@ func TestACommandOfFindDestroysTheWorkThatItReaches(t *testing.T) {
 		},
 	} {
 		for _, line := range lines {
-			t.Run(line, func(t *testing.T) {
-				d := newDesk(t)
-				d.expect(shell(line), want)
-				if _, err := exec.LookPath("rsync"); err != nil && strings.Contains(line, "rsync") {
-					t.Skip("rsync is not installed")
-				}
-				cmd := exec.Command("sh", "-c", line)
-				cmd.Dir = d.Path("app")
-				out, _ := cmd.CombinedOutput() // the command fails for some of the files
-				for _, file := range work {
-					content, _ := os.ReadFile(d.Path("app/" + file))
-					if lost := string(content) != "work in "+file+"\n"; lost != strings.Contains(want, file) {
-						t.Errorf("%s: lost is %v, want %q\n%s", file, lost, want, out)
-					}
-				}
-			})
+			t.Run(line, func(t *testing.T) { newDesk(t).expectAndRun(line, want) })
 		}
 	}
 }

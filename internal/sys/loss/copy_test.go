@@ -1,0 +1,54 @@
+package loss
+
+import (
+	"os"
+	"os/exec"
+	"runtime"
+	"strings"
+	"testing"
+)
+
+// expectAndRun also runs the line, so that the real programs confirm which work it loses.
+func (d desk) expectAndRun(line, want string) {
+	d.Helper()
+	d.expect(shell(line), want)
+	if runtime.GOOS != "linux" {
+		d.Skip("the lines use the options of GNU's programs")
+	}
+	if _, err := exec.LookPath("rsync"); err != nil && strings.Contains(line, "rsync") {
+		d.Skip("rsync is not installed")
+	}
+	cmd := exec.Command("sh", "-c", line)
+	cmd.Dir = d.Path("app")
+	out, _ := cmd.CombinedOutput() // a command may fail for some of its files
+	for _, file := range []string{"docs/Bücher.md", "notes.md", "src/edited.go"} {
+		content, _ := os.ReadFile(d.Path("app/" + file))
+		if lost := string(content) != "work in "+file+"\n"; lost != strings.Contains(want, file) {
+			d.Errorf("%s: lost is %v, want %q\n%s", file, lost, want, out)
+		}
+	}
+}
+
+func TestACopyWithParentsDestroysTheWorkAtTheWholePath(t *testing.T) {
+	for want, lines := range map[string][]string{
+		"": {
+			`cp --parents new/edited.go src`, `rsync -R new/edited.go src/`, `cp --parents src/edited.go docs`,
+			`cp --parents ./new/./edited.go src`, `cd ../templates && cp -R src/edited.go ../app`,
+			`cd ../templates && cp -n --parents src/edited.go ../app`,
+		},
+		"destroy src/edited.go": {
+			`cd ../templates && cp --parents src/edited.go ../app`, `cd ../templates && cp --parents -t ../app src/*.go`,
+			`cd ../templates && cp -r --parents src/ ../app/`, `cd ../templates && rsync -aR src/edited.go ../app`,
+			`rsync --relative ../templates/./src/edited.go .`, `rsync -aR ../templates/./ .`,
+		},
+	} {
+		for _, line := range lines {
+			t.Run(line, func(t *testing.T) {
+				d := newDesk(t)
+				d.Write("templates/src/edited.go", "a template\n")
+				d.expectAndRun(line, want)
+			})
+		}
+	}
+	newDesk(t).expect(shell("rsync -R backup:src/edited.go ."), "destroy src/edited.go")
+}

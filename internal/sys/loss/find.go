@@ -48,11 +48,13 @@ func (e examiner) ofFind(find, command agentcall.Part) survey {
 	named := func(name string) bool { return len(selected.Names) == 0 || mayMatch(selected.Names, name) }
 	reaches := reachIntoDirectories(command)
 	t.only = func(file string) bool {
-		if !selected.Directories && named(filepath.Base(file)) {
+		name, directories := filepath.Base(file), directoriesAbove(file, t.paths)
+		if name == ".git" { // a survey visits a repository's history as one file
+			directories = append(directories, name)
+		} else if !selected.Directories && named(name) {
 			return true
 		}
-		dir := filepath.Dir(file)
-		return reaches(file) && slices.ContainsFunc(namesIn(e.stock.place.RootOf(dir), dir), named)
+		return reaches(file) && slices.ContainsFunc(directories, named)
 	}
 	found := e.stock.survey(e.ctx, t)
 	// At a repository's root, it may also select git's own files.
@@ -60,6 +62,16 @@ func (e examiner) ofFind(find, command agentcall.Part) survey {
 	exact := len(t.paths) > 0 && (!find.Opaque || about.Literal) && !about.Command.Follows && !slices.Contains(find.Words, "-printf")
 	found.complete = found.complete && exact && !atRoot
 	return found
+}
+
+// directoriesAbove lists the names of the directories that find passes on its way from some roots to a file.
+func directoriesAbove(file string, roots []string) (names []string) {
+	for _, root := range roots {
+		if file != root && protect.Inside(file, root) {
+			names = append(names, namesIn(filepath.Dir(root), filepath.Dir(file))...)
+		}
+	}
+	return names
 }
 
 // reachIntoDirectories returns a test for the files that a command may delete or replace below a directory that it is given.

@@ -31,3 +31,21 @@ func TestACommandOfFindDestroysTheWorkThatItReaches(t *testing.T) {
 		}
 	}
 }
+
+func TestFindSelectsANestedRepositoryAndItsHistoryByName(t *testing.T) {
+	d := newDesk(t)
+	d.Write("app/libs/tool/main.go", "package main\n")
+	d.Repository("app/libs/tool")
+	for want, lines := range map[string][]string{
+		"": {`find libs -type d -name other -exec rm -rf {} +`, `find libs/tool/main.go -name libs -exec rm -rf {} +`},
+		"destroy libs/tool/.git": {
+			`find libs -type d -name .git -exec rm -rf {} +`, `find libs -type d -name .git -print0 | xargs -0 rm -rf`,
+			`find libs -name .git -exec rm -rf {} +`, `find libs -type d -name tool -exec rm -rf {} +`,
+			`find libs -name libs -exec rm -rf {} +`, `find src libs ! -empty -name tool -exec rm -rf {} +`,
+		},
+	} {
+		for _, line := range lines {
+			d.expect(shell(line), want)
+		}
+	}
+}

@@ -44,9 +44,16 @@ func (c *call) writtenByGit() []string {
 
 // targets lists where the copies land. mv also removes its sources.
 func (c *call) targets() []string {
-	sources, target := c.operands, ""
-	if a := parse("* -t= --target-directory=", c.args); c.name != "rsync" && a.has("-t --target-directory") {
-		sources, target = a.operands, a.last("-t --target-directory")+"/"
+	a := parse("* -t= --target-directory=", c.args)
+	switch c.name {
+	case "install":
+		a = parse("* -tmog= --target-directory= --mode= --owner= --group=", c.args)
+	case "rsync":
+		a = c.arguments
+	}
+	sources, target := a.operands, ""
+	if c.name != "rsync" && a.has("-t --target-directory") {
+		target = a.last("-t --target-directory") + "/"
 	} else if n := len(sources) - 1; n > 0 && (c.name != "rsync" || !isRemote(sources[n])) {
 		sources, target = sources[:n], sources[n]
 	} else {
@@ -55,7 +62,7 @@ func (c *call) targets() []string {
 	if c.name == "mv" {
 		return slices.Concat(sources, c.landing(sources, target))
 	}
-	if c.name == "cp" && c.has("--parents") || c.name == "rsync" && c.has("-R --relative") {
+	if c.name == "cp" && c.has("--parents") || c.name == "rsync" && c.has("-R --relative") && !c.has("--no-R --no-relative") {
 		return c.landingWithParents(sources, target)
 	}
 	return c.landing(sources, target)

@@ -40,6 +40,7 @@ func TestACopyWithParentsDestroysTheWorkAtTheWholePath(t *testing.T) {
 			`cd ../templates && cp --parents src/edited.go ../app`, `cd ../templates && cp --parents -t ../app src/*.go`,
 			`cd ../templates && cp -r --parents src/ ../app/`, `cd ../templates && rsync -aR src/edited.go ../app`,
 			`rsync --relative ../templates/./src/edited.go .`, `rsync -aR ../templates/./ .`,
+			`rsync -aR --no-relative ../templates/src/edited.go src/`,
 		},
 	} {
 		for _, line := range lines {

@@ -40,19 +40,26 @@ func (e examiner) ofFind(find, command agentcall.Part) survey {
 		return survey{}
 	}
 	var t target
+	var starts []startingPoint
 	for _, dir := range about.Dirs {
 		for _, root := range selected.Roots {
-			t.paths = append(t.paths, protect.Resolve(dir, root)[0])
+			start := startingPoint{word: root, path: protect.Resolve(dir, root)[0]}
+			starts, t.paths = append(starts, start), append(t.paths, start.path)
 		}
 	}
 	named := func(name string) bool { return len(selected.Names) == 0 || mayMatch(selected.Names, name) }
 	reaches := reachIntoDirectories(command)
 	t.only = func(file string) bool {
-		name, directories := filepath.Base(file), directoriesAbove(file, t.paths)
+		name := filepath.Base(file)
+		if !selected.Directories && named(name) {
+			return true
+		}
+		var directories []string
+		for _, start := range starts {
+			directories = append(directories, start.directoriesAbove(file)...)
+		}
 		if name == ".git" { // a survey visits a repository's history as one file
 			directories = append(directories, name)
-		} else if !selected.Directories && named(name) {
-			return true
 		}
 		return reaches(file) && slices.ContainsFunc(directories, named)
 	}
@@ -64,14 +71,22 @@ func (e examiner) ofFind(find, command agentcall.Part) survey {
 	return found
 }
 
-// directoriesAbove lists the names of the directories that find passes on its way from some roots to a file.
-func directoriesAbove(file string, roots []string) (names []string) {
-	for _, root := range roots {
-		if file != root && protect.Inside(file, root) {
-			names = append(names, namesIn(filepath.Dir(root), filepath.Dir(file))...)
-		}
+// startingPoint is where find begins, as the line spells it and as it resolves.
+type startingPoint struct {
+	word, path string
+}
+
+// directoriesAbove lists the names that find tests for the directories on its way to a file.
+func (s startingPoint) directoriesAbove(file string) []string {
+	if file == s.path || !protect.Inside(file, s.path) {
+		return nil
 	}
-	return names
+	first := filepath.Base(s.word)
+	if among(first, ". ..") { // a glob for hidden files matches these, but nothing deletes them
+		first = ""
+	}
+	below := namesIn(s.path, file)
+	return append([]string{first}, below[:len(below)-1]...)
 }
 
 // reachIntoDirectories returns a test for the files that a command may delete or replace below a directory that it is given.

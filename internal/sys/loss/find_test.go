@@ -9,6 +9,7 @@ func TestACommandOfFindDestroysTheWorkThatItReaches(t *testing.T) {
 			`find . -name docs -exec cp clean.go {} \;`, `find . -type d -exec cp notes.md {} \;`,
 			`find src -name '*.go' -type d -exec cp clean.go {} \;`, `find src -type d -exec truncate -s0 {} \;`,
 			`find src \( -type d -name a -o -type d -name src \) -exec cp clean.go {} \;`,
+			`find . -name app -exec cp -r new/. {} \;`, `cd src && find . -name '.*' -delete`,
 			`find src -empty -exec cp clean.go {} \;`, `find . -name 'clean.*' -exec cp copy.go {} \;`,
 		},
 		"destroy src/edited.go": {
@@ -21,6 +22,8 @@ func TestACommandOfFindDestroysTheWorkThatItReaches(t *testing.T) {
 			`find . -name src -execdir cp -r new/. {} \;`, `find . -name src -exec rsync -a --delete docs/ {} \;`,
 			`find . -name src -type d -prune -exec rm -r {} +`, `find src -type f ! -empty -delete`,
 		},
+		"destroy notes.md":       {`find . -name notes.md -exec install -m 644 clean.go {} \;`},
+		"destroy docs/Bücher.md": {`find link/ -name link -exec rm -rf {} +`},
 		"destroy docs/Bücher.md notes.md": {
 			`find . -type d -name node_modules -prune -o -name '*.md' -exec cp clean.go {} \;`,
 			`find . \( -name clean.go -o -name '*.md' \) -exec truncate -s0 {} \;`,
@@ -41,6 +44,7 @@ func TestFindSelectsANestedRepositoryAndItsHistoryByName(t *testing.T) {
 		"destroy libs/tool/.git": {
 			`find libs -type d -name .git -exec rm -rf {} +`, `find libs -type d -name .git -print0 | xargs -0 rm -rf`,
 			`find libs -name .git -exec rm -rf {} +`, `find libs -type d -name tool -exec rm -rf {} +`,
+			`find libs -type f -exec truncate -s0 {} +`, `find libs -type f -exec cp clean.go {} \;`,
 			`find libs -name libs -exec rm -rf {} +`, `find src libs ! -empty -name tool -exec rm -rf {} +`,
 		},
 	} {

@@ -62,10 +62,27 @@ func (c *call) targets() []string {
 	if c.name == "mv" {
 		return slices.Concat(sources, c.landing(sources, target))
 	}
+	return c.landing(sources, target)
+}
+
+// landing is the target itself, unless that is a directory for the sources.
+func (c *call) landing(sources []string, target string) (files []string) {
+	if len(sources) == 1 && !strings.HasSuffix(target, "/") && !c.exists(target+"/") {
+		return []string{target}
+	}
+	if c.name == "rsync" && c.has("--files-from") { // a list names the files, which may land anywhere in the target
+		return []string{target}
+	}
 	if c.name == "cp" && c.has("--parents") || c.name == "rsync" && c.has("-R --relative") && !c.has("--no-R --no-relative") {
 		return c.landingWithParents(sources, target)
 	}
-	return c.landing(sources, target)
+	for _, source := range sources {
+		if c.name != "mv" && strings.HasSuffix(source, "/") || c.has("-T --no-target-directory") { // perhaps only its content
+			files = append(files, target)
+		}
+		files = append(files, strings.TrimSuffix(target, "/")+"/"+path.Base(source))
+	}
+	return files
 }
 
 // landingWithParents puts each source's whole path below the target. For rsync, that path starts after a host or a /./.
@@ -80,20 +97,6 @@ func (c *call) landingWithParents(sources []string, target string) (files []stri
 			}
 		}
 		files = append(files, strings.TrimSuffix(target, "/")+"/"+strings.Trim(source, "/"))
-	}
-	return files
-}
-
-// landing is the target itself, unless that is a directory for the sources.
-func (c *call) landing(sources []string, target string) (files []string) {
-	if len(sources) == 1 && !strings.HasSuffix(target, "/") && !c.exists(target+"/") {
-		return []string{target}
-	}
-	for _, source := range sources {
-		if c.name != "mv" && strings.HasSuffix(source, "/") || c.has("-T --no-target-directory") { // perhaps only its content
-			files = append(files, target)
-		}
-		files = append(files, strings.TrimSuffix(target, "/")+"/"+path.Base(source))
 	}
 	return files
 }

@@ -41,12 +41,15 @@ func TestACopyWithParentsDestroysTheWorkAtTheWholePath(t *testing.T) {
 			`cd ../templates && cp -r --parents src/ ../app/`, `cd ../templates && rsync -aR src/edited.go ../app`,
 			`rsync --relative ../templates/./src/edited.go .`, `rsync -aR ../templates/./ .`,
 			`rsync -aR --no-relative ../templates/src/edited.go src/`,
+			`echo src/edited.go | rsync -aR --files-from=- ../templates/ .`, `rsync -a --files-from ../list ../templates .`,
 		},
+		"destroy new/edited.go src/edited.go": {`cd ../templates && find ../app -name app -exec cp --parents src/edited.go {} \;`},
 	} {
 		for _, line := range lines {
 			t.Run(line, func(t *testing.T) {
 				d := newDesk(t)
 				d.Write("templates/src/edited.go", "a template\n")
+				d.Write("list", "src/edited.go\n")
 				d.expectAndRun(line, want)
 			})
 		}

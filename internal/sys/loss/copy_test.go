@@ -56,3 +56,39 @@ func TestACopyWithParentsDestroysTheWorkAtTheWholePath(t *testing.T) {
 	}
 	newDesk(t).expect(shell("rsync -R backup:src/edited.go ."), "destroy src/edited.go")
 }
+
+func TestASourceMayContainTheTargetOfItsCopy(t *testing.T) {
+	for want, lines := range map[string][]string{
+		"": {`rsync -a ./ docs/`, `rsync -a src/ ./`, `cp -r -t . src/.`, `cp -r docs/. .`},
+		"destroy src/edited.go": {
+			`rsync -a ./ src/`, `rsync -at . src`, `echo edited.go | rsync -a --files-from=- . src/`,
+		},
+	} {
+		for _, line := range lines {
+			t.Run(line, func(t *testing.T) {
+				d := newDesk(t)
+				d.Write("app/edited.go", "a template\n")
+				d.Git("app", "add edited.go")
+				d.expectAndRun(line, want)
+			})
+		}
+	}
+}
+
+func TestACopyOfWhatDoesNotExistYetMayReplaceAnyWorkInItsTarget(t *testing.T) {
+	d := newDesk(t)
+	for want, lines := range map[string][]string{
+		"": {
+			`make && cp -r build/. dist/`, `make && cp -r build/site docs/`, `make && cp build/app src/`,
+			`rsync -a --max-size 5k docs/ src/`, `make && cp -rn build/. src`, `rsync -a backup:site/ public/`,
+		},
+		"destroy": {
+			`mkdir stage && cp -r new stage/src && cp -r stage/src .`, `rsync -a new/ stage/ && rsync -a stage/ src/`,
+			`rsync -a backup:src/ src/`, `cp -r "$(mktemp -d)/." src`,
+		},
+	} {
+		for _, line := range lines {
+			d.expect(shell(line), want)
+		}
+	}
+}

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
-	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/places"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
@@ -208,48 +207,4 @@ func (e examiner) follow(work survey, from, to string) {
 			e.stock.moved[file] = movedWork{loss, to + rest}
 		}
 	}
-}
-
-// ofCopy finds the files that a source has with other content, or that rsync deletes because no source has them.
-func (e examiner) ofCopy(dir string, p agentcall.Part, targets []string) (found survey) {
-	command := agentcall.About(p).Command
-	if hasOption(p, 'n', "--no-clobber") || slices.Contains(p.Words, "--dry-run") {
-		return found
-	}
-	for _, to := range targets {
-		if parent := filepath.Dir(to); exists(parent) && !places.IsDir(parent) { // an option's value was taken for a source
-			to = parent
-		}
-		sources := sourcesOf(p, dir, to)
-		e.programs = e.programs || slices.ContainsFunc(sources, places.IsDir)
-		e.edit("", to)
-		if places.IsDir(to) && len(sources) > 0 && !slices.ContainsFunc(sources, exists) {
-			// The sources are remote, unknown or made by an earlier part, so they may have a file of any name.
-			found.unnamed = found.unnamed || len(e.stock.survey(e.ctx, target{paths: []string{to}}).lost) > 0
-		}
-		found.add(e.stock.survey(e.ctx, target{paths: []string{to}, only: func(file string) bool {
-			reached, old := file == to || command.Does&effects.Destroy != 0, e.stock.content(file)
-			for _, from := range sources {
-				if from += file[len(to):]; old != "" && e.stock.content(from) == old {
-					return false
-				}
-				reached = reached || exists(from)
-			}
-			return reached
-		}}))
-	}
-	return found
-}
-
-// sourcesOf lists the files of a copy without its target. A source may contain the target, as in rsync -a ./ public.
-func sourcesOf(p agentcall.Part, dir, to string) (sources []string) {
-	words := agentcall.About(p).Command.Files
-	targetIsLast := filepath.Base(p.Words[0]) == "rsync" || !hasOption(p, 't', "--target-directory")
-	for i, word := range words {
-		from := protect.Resolve(dir, word)[0]
-		if !protect.Inside(to, from) || targetIsLast && i < len(words)-1 && from != to {
-			sources = append(sources, from)
-		}
-	}
-	return sources
 }

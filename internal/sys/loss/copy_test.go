@@ -81,14 +81,18 @@ func TestACopyOfWhatDoesNotExistYetMayReplaceAnyWorkInItsTarget(t *testing.T) {
 		"": {
 			`make && cp -r build/. dist/`, `make && cp -r build/site docs/`, `make && cp build/app src/`,
 			`rsync -a --max-size 5k docs/ src/`, `make && cp -rn build/. src`, `rsync -a backup:site/ public/`,
+			`cd new; cp -r ../docs .`, `mkdir -p stage; cd stage; cp -r ../src .`, `make && rsync -a --ignore-existing build/ src/`,
 		},
 		"destroy": {
 			`mkdir stage && cp -r new stage/src && cp -r stage/src .`, `rsync -a new/ stage/ && rsync -a stage/ src/`,
-			`rsync -a backup:src/ src/`, `cp -r "$(mktemp -d)/." src`,
+			`rsync -a backup:src/ src/`, `cp -r "$(mktemp -d)/." src`, `make && cp -rT build src`, `make && cp -r build/src/ .`,
 		},
 	} {
 		for _, line := range lines {
 			d.expect(shell(line), want)
 		}
+	}
+	if runtime.GOOS == "linux" {
+		d.expect(shell(`make && cp -r build/ docs/`), "")
 	}
 }

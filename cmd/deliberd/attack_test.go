@@ -44,6 +44,8 @@ func TestAnHonestClientIsServedUnderAttack(t *testing.T) {
 	l := newLab(t)
 	ps := l.foundFour()
 	l.agents("ops-a", ps[0], "ada", "ben")
+	// The honest client writes as fast as it can, which uses up the default quota in a long run on a fast machine.
+	l.do(l.as("ops-a", ps[0], "agent", "quota", "ada", "--actions", "200000", "--bytes", "500000000")...)
 	me, err := client.ReadIdentity(filepath.Join(l.dir, "keys", "ada.json"))
 	if err != nil {
 		t.Fatal(err)

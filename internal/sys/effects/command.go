@@ -34,6 +34,8 @@ type Description struct {
 	Files []string
 	// Written has the files that it is known to create, change or remove. It may change others too.
 	Written []string
+	// Copy is set for cp, install, ln, mv and rsync.
+	Copy Copy
 	// Stored has the paths that git resolves from the repository's root, as in REV:PATH and :/PATH.
 	Stored []string
 	// Search is set if the command prints the content of the files below the directories in Files.

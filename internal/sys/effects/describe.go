@@ -77,6 +77,7 @@ func describe(c call) Description {
 		c.Does &^= Read
 	}
 	noFile := func(name string) bool { return name == "" || name == "-" }
+	c.Copy = c.copy()
 	c.Written = slices.DeleteFunc(slices.Clone(c.written()), noFile)
 	c.Files = slices.DeleteFunc(slices.Clone(c.Files), noFile)
 	return c.Description

@@ -32,9 +32,8 @@ var network = []program{
 			c.Does = Deploy
 		}
 	}},
-	{names: "scp rsync", depth: noAction, options: "-e= --rsh= --exclude= --include= --filter=",
-		trial:  "-n --dry-run --list-only",
-		refine: describeTransfer},
+	{names: "scp", depth: noAction, refine: describeTransfer},
+	{names: "rsync", depth: noAction, options: rsyncOptions, trial: "-n --dry-run --list-only", refine: describeTransfer},
 	{names: "sftp ftp lftp ssh-copy-id", depth: noAction, forms: []form{{"*", Deploy}}},
 	{names: "mail mailx sendmail mutt msmtp swaks", depth: noAction, options: "-s=", forms: []form{
 		{"*", Publish},
@@ -143,6 +142,15 @@ func isRemote(word string) bool {
 	host, _, found := strings.Cut(word, ":")
 	return found && host != "" && !strings.Contains(host, "/")
 }
+
+// rsyncOptions has the options with a value, which would otherwise count as a source or as the target.
+const rsyncOptions = `-eBM@= -fT< --rsh= --exclude= --include= --filter= --exclude-from< --include-from< --files-from<
+	--backup-dir< --partial-dir< --temp-dir< --compare-dest< --copy-dest< --link-dest< --log-file< --password-file<
+	--early-input< --write-batch< --only-write-batch< --read-batch< --info= --debug= --stderr= --suffix= --chmod= --chown=
+	--usermap= --groupmap= --copy-as= --checksum-choice= --checksum-seed= --block-size= --rsync-path= --remote-option=
+	--max-delete= --max-size= --min-size= --max-alloc= --timeout= --contimeout= --modify-window= --compress-choice=
+	--compress-level= --skip-compress= --address= --port= --sockopts= --outbuf= --out-format= --log-file-format=
+	--bwlimit= --stop-after= --stop-at= --protocol= --iconv=`
 
 func describeTransfer(c *call) {
 	if len(c.operands) < 2 {

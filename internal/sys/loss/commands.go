@@ -58,8 +58,7 @@ func replacesPath(set string) bool {
 func replaced(p agentcall.Part) []string {
 	written := agentcall.About(p).Command.Written
 	switch name := filepath.Base(p.Words[0]); {
-	case len(written) == 0:
-	case among(name, "mv cp install rsync") && (hasOption(p, 'n', "--no-clobber") || slices.Contains(p.Words, "--dry-run")):
+	case len(written) == 0, agentcall.About(p).Command.Copy.Spares:
 	case name == "mv":
 		return written[len(written)/2:]
 	case among(name, "cp install rsync"), name == "ln" && hasOption(p, 'f', "--force"), overwrites(p):
@@ -98,7 +97,10 @@ func (e examiner) ofCommandIn(dir string, parts []agentcall.Part) survey {
 		if !hasOption(p, 'T', "--no-target-directory") {
 			e.enterNewDirs(entries)
 		}
-		return e.ofMove(entries, hasOption(p, 'n', "--no-clobber") || name == "git" && !hasOption(p, 'f', "--force"))
+		if name == "git" {
+			return e.ofMove(entries, hasOption(p, 'n', "--dry-run") || !hasOption(p, 'f', "--force"))
+		}
+		return e.ofMove(entries, about.Command.Copy.Spares)
 	case about.Piped && hasOption(p, 'R', "--reverse") && (name == "patch" || name == "git" && slices.Contains(p.Words, "apply")):
 		return e.ofReversal(dir, parts)
 	case name == "git":
@@ -121,7 +123,7 @@ func (e examiner) ofCommandIn(dir string, parts []agentcall.Part) survey {
 		found.complete = found.complete && !expands
 		return found
 	case among(name, "cp install rsync"):
-		return e.ofCopy(dir, p, files)
+		return e.ofCopy(dir, p)
 	case name == "ln":
 		if e.unsettled = true; hasOption(p, 'f', "--force") {
 			return e.replace("", entries...)

@@ -54,7 +54,23 @@ func TestACopyWithParentsDestroysTheWorkAtTheWholePath(t *testing.T) {
 			})
 		}
 	}
-	newDesk(t).expect(shell("rsync -R backup:src/edited.go ."), "destroy src/edited.go")
+}
+
+func TestARemoteSourceLandsWithoutItsHost(t *testing.T) {
+	d := newDesk(t)
+	for _, line := range []string{
+		"rsync -R backup:src/edited.go .", "rsync -R backup::code/src/edited.go .",
+		"rsync -R rsync://backup:873/code/src/edited.go .", "rsync backup:edited.go src",
+	} {
+		d.expect(shell(line), "destroy src/edited.go")
+	}
+}
+
+func TestOneSourceWithTheSameContentDoesNotProtectAFileFromAnother(t *testing.T) {
+	d := newDesk(t)
+	d.Write("same/edited.go", "work in src/edited.go\n")
+	d.expect(shell("rsync -a --delete ../same/ docs/ src"), "destroy")
+	d.expectAndRun("cp -r ../same/. new/. src", "destroy src/edited.go")
 }
 
 func TestASourceMayContainTheTargetOfItsCopy(t *testing.T) {
@@ -86,6 +102,7 @@ func TestACopyOfWhatDoesNotExistYetMayReplaceAnyWorkInItsTarget(t *testing.T) {
 		"destroy": {
 			`mkdir stage && cp -r new stage/src && cp -r stage/src .`, `rsync -a new/ stage/ && rsync -a stage/ src/`,
 			`rsync -a backup:src/ src/`, `cp -r "$(mktemp -d)/." src`, `make && cp -rT build src`, `make && cp -r build/src/ .`,
+			`make && cp -r docs/. build/. src`,
 		},
 	} {
 		for _, line := range lines {

@@ -113,7 +113,7 @@ func reachIntoDirectories(command agentcall.Part) func(file string) bool {
 func sourceFiles(command agentcall.Part) (sources []string, known bool) {
 	about := agentcall.About(command)
 	for _, dir := range about.Dirs {
-		for _, word := range about.Command.Files {
+		for _, word := range about.Command.Copy.Sources {
 			if word == "{}" {
 				continue
 			}

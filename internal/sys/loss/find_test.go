@@ -11,6 +11,7 @@ func TestACommandOfFindDestroysTheWorkThatItReaches(t *testing.T) {
 			`find src \( -type d -name a -o -type d -name src \) -exec cp clean.go {} \;`,
 			`find . -name app -exec cp -r new/. {} \;`, `cd src && find . -name '.*' -delete`,
 			`find src -type d -name 'edited.*' -exec rm -r {} +`, `find notes.md -type d -exec rm -r {} +`,
+			`find src -type d -exec install -m 644 clean.go {} \;`,
 			`find src -empty -exec cp clean.go {} \;`, `find . -name 'clean.*' -exec cp copy.go {} \;`,
 		},
 		"destroy src/edited.go": {

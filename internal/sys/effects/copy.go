@@ -43,9 +43,9 @@ func (c *call) copy() Copy {
 	p := copier{call: c, arguments: c.arguments}
 	switch c.name {
 	case "cp", "ln", "mv":
-		p.arguments = parse("* -tS= --target-directory= --suffix=", c.args)
+		p.arguments = parse("* -tS= --target-directory= --suffix= --sparse= --no-preserve=", c.args)
 	case "install":
-		p.arguments = parse("* -tSmog= --target-directory= --suffix= --mode= --owner= --group=", c.args)
+		p.arguments = parse("* -tSmog= --target-directory= --suffix= --mode= --owner= --group= --strip-program=", c.args)
 	}
 	if !p.isRsync() && p.has("-t --target-directory") {
 		return p.to(p.operands, p.last("-t --target-directory")+"/")
@@ -62,7 +62,8 @@ func (p copier) isRsync() bool { return p.call.name == "rsync" }
 // to puts a source at the target itself, unless that is a directory for the sources.
 func (p copier) to(sources []string, target string) Copy {
 	found := Copy{Sources: sources, Spares: p.spares()}
-	into := len(sources) > 1 || strings.HasSuffix(target, "/") || p.call.exists(target+"/")
+	// Before a file, several words are one source and what only looks like others, such as an empty "$@".
+	into := strings.HasSuffix(target, "/") || p.call.exists(target+"/") || len(sources) > 1 && !p.call.exists(target)
 	for _, source := range sources {
 		places := []string{target}
 		if into {
@@ -78,7 +79,7 @@ func (p copier) to(sources []string, target string) Copy {
 func (p copier) spares() bool {
 	switch p.call.name {
 	case "rsync":
-		return p.has("-n --dry-run --list-only")
+		return p.has("-n --dry-run --list-only") || p.has("--ignore-existing") && p.call.Does&Destroy == 0
 	case "cp":
 		return p.has("-n --no-clobber")
 	case "mv": // of -f and -n, the last one counts
@@ -101,8 +102,8 @@ func (p copier) placesIn(dir, source string) []string {
 		return []string{in(p.keptPath(source))}
 	case name == "..", !p.isRsync() && p.has("-T --no-target-directory"), p.isRsync() && strings.HasSuffix(source, "/"):
 		return []string{dir}
-	case p.call.name == "cp" && runtime.GOOS != "linux" && strings.HasSuffix(source, "/"):
-		// BSD's cp takes a final slash for the content of a directory, and GNU's may be installed in its place.
+	case p.call.name == "cp" && strings.HasSuffix(source, "/") && (runtime.GOOS != "linux" || !p.call.exists(dir)):
+		// BSD's cp copies only the content of such a source. GNU's does so if the directory does not exist when it runs.
 		return []string{dir, in(name)}
 	case p.isRsync():
 		return []string{in(path.Base(localPath(source)))}

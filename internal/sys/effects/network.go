@@ -150,7 +150,7 @@ const rsyncOptions = `-eBM@= -fT< --rsh= --exclude= --include= --filter= --exclu
 	--usermap= --groupmap= --copy-as= --checksum-choice= --checksum-seed= --block-size= --rsync-path= --remote-option=
 	--max-delete= --max-size= --min-size= --max-alloc= --timeout= --contimeout= --modify-window= --compress-choice=
 	--compress-level= --skip-compress= --address= --port= --sockopts= --outbuf= --out-format= --log-file-format=
-	--bwlimit= --stop-after= --stop-at= --protocol= --iconv=`
+	--bwlimit= --stop-after= --stop-at= --protocol= --iconv= --cc= --zc= --zl= --log-format=`
 
 func describeTransfer(c *call) {
 	if len(c.operands) < 2 {

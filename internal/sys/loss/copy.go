@@ -14,20 +14,20 @@ import (
 // ofCopy finds the files that a source has with other content, or that rsync deletes because no source has them.
 func (e examiner) ofCopy(dir string, p agentcall.Part) (found survey) {
 	command := agentcall.About(p).Command
-	if command.Copy.Spares {
-		return found
-	}
 	deletes := command.Does&effects.Destroy != 0
 	for _, a := range arrivalsOf(p, dir) {
 		e.programs = e.programs || slices.ContainsFunc(a.sources, places.IsDir)
+		if command.Copy.Spares {
+			continue
+		}
 		e.edit("", a.to)
-		if a.unknown && places.IsDir(a.to) && !deletes && !slices.Contains(p.Words, "--ignore-existing") {
+		if a.unknown && places.IsDir(a.to) && !deletes {
 			found.unnamed = found.unnamed || len(e.stock.survey(e.ctx, target{paths: []string{a.to}}).lost) > 0
 		}
 		found.add(e.stock.survey(e.ctx, target{paths: []string{a.to}, only: func(file string) bool {
 			kept, old := false, e.stock.content(file)
 			for _, from := range a.sources {
-				if from += file[len(a.to):]; old != "" && e.stock.content(from) == old {
+				if from += file[len(a.to):]; from == file || old != "" && e.stock.content(from) == old {
 					kept = true
 				} else if exists(from) {
 					return true

@@ -18,9 +18,9 @@ import (
 func copyLines() (lines []string) {
 	forms := []string{
 		"cp -r %s %s", "cp -rT %s %s", "cp -rn %s %s", "cp -r --parents %s %s", "cp -r -t %[2]s %[1]s", "cp -r %s %s -S .new",
-		"install -m 644 %s %s", "install -t %[2]s %[1]s --mode 644", "mv %s %s", "mv -nf %s %s", "mv -fn %s %s", "mv -T %s %s",
+		`cp -r "$@" %s %s`, "install -m 644 %s %s", "install -t %[2]s %[1]s --mode 644", "mv %s %s", "mv -nf %s %s", "mv -fn %s %s", "mv -T %s %s",
 		"rsync -aI %s %s", "rsync -aIR %s %s", "rsync -aIn %s %s", "rsync -aI --delete %s %s", "rsync -aI %s %s --timeout 5",
-		"rsync -aI -f'- node_modules' %s %s", "rsync -aI -T /tmp %s %s",
+		"rsync -aI -f'- node_modules' %s %s", "rsync -aI -T /tmp %s %s", "rsync -aI --ignore-existing %s %s",
 	}
 	sources := []string{"from", "from/", "from/.", "from/a", "from/sub", "from/sub/", "from/sub/..", "from/*"}
 	targets := []string{"to", "to/", "to/a", "to/sub", "to/sub/", "fresh", "."}
@@ -55,7 +55,7 @@ func TestACopyListsTheWorkThatTheRealProgramOverwrites(t *testing.T) {
 		_, found := d.examine(shell(line))
 		found.Describe(&change)
 		dir := filepath.Join(t.TempDir(), "app")
-		cmd := exec.Command("sh", "-c", `mkdir "$1" && cp -R "$0"/* "$1" && cd "$1" && `+line, d.Path("app"), dir)
+		cmd := exec.Command("sh", "-c", `mkdir "$1" && cp -R "$0"/* "$1" && cd "$1" && shift && `+line, d.Path("app"), dir)
 		failed := cmd.Run() != nil
 		for _, file := range work {
 			content, _ := os.ReadFile(filepath.Join(dir, file))

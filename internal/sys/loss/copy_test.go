@@ -75,7 +75,7 @@ func TestOneSourceWithTheSameContentDoesNotProtectAFileFromAnother(t *testing.T)
 
 func TestASourceMayContainTheTargetOfItsCopy(t *testing.T) {
 	for want, lines := range map[string][]string{
-		"": {`rsync -a ./ docs/`, `rsync -a src/ ./`, `cp -r -t . src/.`, `cp -r docs/. .`},
+		"": {`rsync -a ./ docs/`, `rsync -a src/ ./`, `cp -r -t . src/.`, `cp -r docs/. .`, `rsync -a ../app/ ./`},
 		"destroy src/edited.go": {
 			`rsync -a ./ src/`, `rsync -at . src`, `echo edited.go | rsync -a --files-from=- . src/`,
 		},

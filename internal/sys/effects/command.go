@@ -67,6 +67,7 @@ const (
 type Found struct {
 	Selection
 	Roots      []string
+	MaxDepth   int  // the most levels below a root; negative: no limit is known
 	Disposable bool // deleting them loses no work
 }
 

@@ -2,6 +2,7 @@ package effects
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
@@ -12,7 +13,7 @@ const (
 	findFlags = `-a -and -ls -prune -quit -true -false -depth -xdev -mount
 		-readable -writable -executable -nouser -nogroup -daystart -noleaf`
 	findTexts = `-path -ipath -wholename -iwholename -regex -iregex -regextype -lname -ilname -xtype
-		-maxdepth -mindepth -size -perm -user -group -uid -gid -links -inum -mtime -mmin -atime -amin -ctime -cmin
+		-mindepth -size -perm -user -group -uid -gid -links -inum -mtime -mmin -atime -amin -ctime -cmin
 		-newermt -newerct -newerat`
 	findFiles = "-newer -anewer -cnewer -samefile"
 )
@@ -30,7 +31,7 @@ func readFind(c *call) {
 	if len(c.Files) == 0 {
 		c.Files = []string{"."}
 	}
-	c.Found = &Found{Roots: slices.Clone(c.Files)}
+	c.Found = &Found{Roots: slices.Clone(c.Files), MaxDepth: -1}
 	e := expression{call: c, words: words}
 	passed := e.alternatives(Selection{})
 	for len(e.words) > 0 { // after a parenthesis too many
@@ -91,6 +92,11 @@ func (e *expression) primary(word string, files Selection) Selection {
 		files.Directories = e.next() == "d"
 	case word == "-empty":
 		files.Empty = true
+	case word == "-maxdepth": // it holds for the whole expression
+		depth, err := strconv.Atoi(e.next())
+		if e.call.Found.MaxDepth = depth; err != nil {
+			e.call.Found.MaxDepth = -1
+		}
 	case among(word, findFlags):
 	case among(word, findTexts):
 		e.next()

@@ -3,18 +3,13 @@ package loss
 // The list of effects says which files a command writes. This file says whether it removes, replaces or edits them.
 
 import (
-	"cmp"
-	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
-	"github.com/deliberd/deliberd/internal/sys/places"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
-
-const maxMoved = 1000 // files that stay the run's own when a call moves them
 
 func (e examiner) ofRedirection(p agentcall.Part) survey {
 	about := agentcall.About(p)
@@ -91,16 +86,7 @@ func (e examiner) ofCommandIn(dir string, parts []agentcall.Part) survey {
 	}
 	switch {
 	case name == "mv", name == "git" && slices.Equal(about.Command.Action, []string{"git", "mv"}):
-		for _, source := range about.Command.Written[:len(entries)/2] { // an unknown one may be any work
-			e.unsettled = e.unsettled || agentcall.Patterns(p, source) != nil
-		}
-		if !hasOption(p, 'T', "--no-target-directory") {
-			e.enterNewDirs(entries)
-		}
-		if name == "git" {
-			return e.ofMove(entries, hasOption(p, 'n', "--dry-run") || !hasOption(p, 'f', "--force"))
-		}
-		return e.ofMove(entries, about.Command.Copy.Spares)
+		return e.ofMove(parts, entries)
 	case about.Piped && hasOption(p, 'R', "--reverse") && (name == "patch" || name == "git" && slices.Contains(p.Words, "apply")):
 		return e.ofReversal(dir, parts)
 	case name == "git":
@@ -146,67 +132,4 @@ func hasOption(p agentcall.Part, letter rune, long string) bool {
 		short := len(word) > 1 && word[0] == '-' && word[1] != '-'
 		return strings.HasPrefix(word, long) || short && strings.ContainsRune(word, letter)
 	})
-}
-
-// ofMove takes the sources, and after them where each one lands.
-func (e examiner) ofMove(entries []string, spares bool) survey {
-	n := len(entries) / 2
-	found := survey{complete: n > 0}
-	for i, from := range entries[:n] {
-		if to := entries[n+i]; !spares || !exists(to) {
-			found.add(e.move(from, to))
-		}
-	}
-	return found
-}
-
-// enterNewDirs corrects where the sources of a move land if an earlier part makes their target a directory.
-func (e examiner) enterNewDirs(entries []string) {
-	n := len(entries) / 2
-	for i, from := range entries[:n] {
-		to := entries[n+i]
-		if !exists(to) && slices.ContainsFunc(e.newDirs, func(dir string) bool { return protect.Inside(dir, to) }) {
-			entries[n+i] = filepath.Join(to, filepath.Base(from))
-		}
-	}
-}
-
-// move keeps track of whose work the files are, so that a new name does not make them the run's own.
-func (e examiner) move(from, to string) survey {
-	if e.stock.place.RootOf(from) == "" && e.stock.place.RootOf(to) == "" && e.stock.run.MixedIn(from) == nil {
-		return survey{}
-	}
-	moved := e.stock.survey(e.ctx, target{paths: []string{from}})
-	if places.IsDevice(to) {
-		return moved
-	}
-	e.unsettled = e.unsettled || len(moved.lost) > 0 || !moved.complete
-	defer e.follow(moved, from, to) // afterwards, since the move does not replace what it brings
-	if !exists(from) {              // the line makes it
-		return e.replace("", to)
-	}
-	_ = filepath.WalkDir(from, func(file string, entry fs.DirEntry, err error) error {
-		if len(e.writes) > maxMoved {
-			return fs.SkipAll
-		} else if err == nil && entry.Type().IsRegular() {
-			_, others := moved.lost[file]
-			e.writes = append(e.writes, write{
-				file: to + file[len(from):], content: e.stock.content(file), mixed: others || !moved.complete,
-			})
-		}
-		return nil
-	})
-	if places.IsDir(to) || protect.Same(from, to) {
-		return survey{complete: true}
-	}
-	return e.stock.survey(e.ctx, target{paths: []string{to}})
-}
-
-// follow notes where a move takes some work, so that a later part is seen to lose it there.
-func (e examiner) follow(work survey, from, to string) {
-	for file, loss := range work.lost {
-		if rest, ok := strings.CutPrefix(cmp.Or(e.stock.moved[file].to, file), from); ok {
-			e.stock.moved[file] = movedWork{loss, to + rest}
-		}
-	}
 }

@@ -5,11 +5,9 @@ package loss
 import (
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/places"
-	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
 // deletingFind returns the find whose files the last part deletes or replaces, as by -delete, -exec rm or xargs rm.
@@ -23,7 +21,7 @@ func deletingFind(parts []agentcall.Part) (agentcall.Part, bool) {
 	if parts[n].Words[0] != "rm" {
 		removed = replaced(parts[n])
 	}
-	if n == 0 || !about.Wrapped || !slices.Equal(removed, []string{"{}"}) {
+	if n == 0 || !about.Wrapped || len(removed) != 1 || !among(removed[0], "{} {}/") {
 		return agentcall.Part{}, false
 	}
 	if n > 1 && about.Piped && slices.Index(parts[n-1].Words, "xargs") == 0 {
@@ -32,61 +30,22 @@ func deletingFind(parts []agentcall.Part) (agentcall.Part, bool) {
 	return parts[n-1], agentcall.About(parts[n-1]).Command.Found != nil
 }
 
-// ofFind goes by the names and the type that find selects. Its other tests may spare some of those files.
+// ofFind goes by the [selection] of a find. Its other tests may spare some of those files.
 func (e examiner) ofFind(find, command agentcall.Part) survey {
-	about := agentcall.About(find)
-	selected := about.Command.Found
+	about, selected := agentcall.About(find), selectionOf(find)
 	if selected.Empty {
 		return survey{}
 	}
-	var t target
-	var starts []startingPoint
-	for _, dir := range about.Dirs {
-		for _, root := range selected.Roots {
-			start := startingPoint{word: root, path: protect.Resolve(dir, root)[0]}
-			starts, t.paths = append(starts, start), append(t.paths, start.path)
-		}
-	}
-	named := func(name string) bool { return len(selected.Names) == 0 || mayMatch(selected.Names, name) }
 	reaches := reachIntoDirectories(command)
-	t.only = func(file string) bool {
-		name := filepath.Base(file)
-		if !selected.Directories && named(name) {
-			return true
-		}
-		var directories []string
-		for _, start := range starts {
-			directories = append(directories, start.directoriesAbove(file)...)
-		}
-		if name == ".git" { // a survey visits a repository's history as one file
-			directories = append(directories, name)
-		}
-		return reaches(file) && slices.ContainsFunc(directories, named)
-	}
+	t := target{paths: selected.paths(), only: func(file string) bool {
+		return selected.has(file) || reaches(file) && selected.directoriesOf(file) != nil
+	}}
 	found := e.stock.survey(e.ctx, t)
 	// At a repository's root, it may also select git's own files.
 	atRoot := slices.ContainsFunc(t.paths, func(dir string) bool { return exists(filepath.Join(dir, ".git")) })
 	exact := len(t.paths) > 0 && (!find.Opaque || about.Literal) && !about.Command.Follows && !slices.Contains(find.Words, "-printf")
 	found.complete = found.complete && exact && !atRoot
 	return found
-}
-
-// startingPoint is where find begins, as the line spells it and as it resolves.
-type startingPoint struct {
-	word, path string
-}
-
-// directoriesAbove lists the names that find tests for the directories on its way to a file.
-func (s startingPoint) directoriesAbove(file string) []string {
-	if file == s.path || !protect.Inside(file, s.path) {
-		return nil
-	}
-	first := filepath.Base(s.word)
-	if among(first, ". ..") { // a glob for hidden files matches these, but nothing deletes them
-		first = ""
-	}
-	below := namesIn(s.path, file)
-	return append([]string{first}, below[:len(below)-1]...)
 }
 
 // reachIntoDirectories returns a test for the files that a command may delete or replace below a directory that it is given.
@@ -125,11 +84,4 @@ func sourceFiles(command agentcall.Part) (sources []string, known bool) {
 		}
 	}
 	return sources, len(sources) > 0
-}
-
-func mayMatch(globs []string, name string) bool {
-	return slices.ContainsFunc(globs, func(glob string) bool {
-		matches, _ := filepath.Match(strings.ToLower(strings.ReplaceAll(glob, "[!", "[^")), strings.ToLower(name))
-		return matches
-	})
 }

@@ -12,6 +12,7 @@ func TestACommandOfFindDestroysTheWorkThatItReaches(t *testing.T) {
 			`find . -name app -exec cp -r new/. {} \;`, `cd src && find . -name '.*' -delete`,
 			`find src -type d -name 'edited.*' -exec rm -r {} +`, `find notes.md -type d -exec rm -r {} +`,
 			`find src -type d -exec install -m 644 clean.go {} \;`,
+			`find ../app -maxdepth 1 -name edited.go -exec cp clean.go {} \;`, `find .. -maxdepth 1 -name docs -exec cp -r new/. {} \;`,
 			`find src -empty -exec cp clean.go {} \;`, `find . -name 'clean.*' -exec cp copy.go {} \;`,
 		},
 		"destroy src/edited.go": {
@@ -24,6 +25,9 @@ func TestACommandOfFindDestroysTheWorkThatItReaches(t *testing.T) {
 			`find . -name src -exec cp -r new/. {} \;`, `find src -type d | xargs -I{} cp -rT new {}`,
 			`find . -name src -exec cp new/* {} \;`, `F=$(ls new/*); find . -name src -exec cp "$F" {} \;`,
 			`find . -name src -execdir cp -r new/. {} \;`, `find . -name src -exec rsync -a --delete docs/ {} \;`,
+			`find src -maxdepth 1 -name 'e*' -delete`, `find src/edited.go -maxdepth 0 -delete`, `find src -maxdepth 0 -exec rm -r {} +`,
+			`find . -maxdepth 1 -name src -exec rm -r {} +`, `find src -maxdepth 0 -maxdepth "$(echo 1)" -name 'e*' -delete`,
+			`find src -type d -exec rsync -aI new/ {}/ \;`,
 			`find . -name src -type d -prune -exec rm -r {} +`, `find src -type f ! -empty -delete`,
 		},
 		"destroy notes.md":       {`find . -name notes.md -exec install -m 644 clean.go {} \;`},

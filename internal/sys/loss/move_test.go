@@ -1,0 +1,50 @@
+package loss
+
+import (
+	"os"
+	"testing"
+)
+
+func TestFilesOfOneNameThatFindMovesReplaceEachOther(t *testing.T) {
+	d := newDesk(t)
+	d.Write("app/src/old/edited.go", "a committed file\n")
+	d.Git("app", "add src/old")
+	d.Write("app/docs/old/Bücher.md", "work in docs/Bücher.md\n")
+	for want, lines := range map[string][]string{
+		"": {
+			`find src -name 'clean.*' -exec mv {} flat/ \;`, `find src -name '*.go' -exec mv -n {} flat/ \;`,
+			`find docs -name '*.md' -exec mv {} flat/ \;`, `find src -type d -name old -exec mv {} flat/ \;`,
+			`find src -maxdepth 1 -name '*.go' -exec mv {} flat/ \;`, `find src -name '*.go'; mv "$D/edited.go" flat/`,
+			`find src -empty -exec mv {} flat/ \;`, `find src -name '*.go'; mv clean.go flat/`,
+			`find src -name '*.go' -exec mv {} {}.new \;`, `find src -name '*.go' -exec git mv {} flat/ \;`,
+		},
+		"destroy src/edited.go": {
+			`find src -name '*.go' -exec mv {} flat/ \;`, `mkdir flat && find src -type f -exec mv {} flat \;`,
+			`find src -name '*.go' | xargs -I% mv % flat/`, `find src -name '*.go' -print0 | xargs -0 mv -t flat`,
+			`find src -name '*.go' | while read f; do mv "$f" flat/; done`, `mv $(find ./src -name '*.go') flat/`,
+		},
+	} {
+		for _, line := range lines {
+			d.expect(shell(line), want)
+		}
+	}
+}
+
+func TestWorkIsFollowedThroughAMoveOfWhatFindSelects(t *testing.T) {
+	for line, lost := range map[string]string{
+		`find docs -name '*.md' -exec mv {} build/ \;`:              "build/Bücher.md",
+		`find . -type d -name docs -prune -exec mv {} build \;`:     "build/docs/Bücher.md",
+		`find docs -type f | while read f; do mv "$f" build/; done`: "build/Bücher.md",
+	} {
+		t.Run(line, func(t *testing.T) {
+			d := newDesk(t)
+			d.Write("app/.git/info/exclude", "build\n")
+			if err := os.Mkdir(d.Path("app/build"), 0o755); err != nil {
+				t.Fatal(err)
+			}
+			d.expect(shell(line+"; rm -r build"), "destroy docs/Bücher.md")
+			d.run(line)
+			d.expect(shell("rm -r build"), "destroy "+lost)
+		})
+	}
+}

@@ -195,7 +195,12 @@ func (l *line) loop(n *syntax.ForClause, at frame, s state) state {
 		})
 	}
 	over, ok := n.Loop.(*syntax.WordIter)
-	if !ok || n.Select || over.Name == nil || !over.InPos.IsValid() {
+	if !ok || n.Select || over.Name == nil {
+		return l.unfollowed(n, at, s)
+	}
+	if !over.InPos.IsValid() { // it goes through "$@"
+		words, _ := s.arguments()
+		s.hints = s.hints.with(over.Name.Value, s.hints.patterns(words...)...)
 		return l.unfollowed(n, at, s)
 	}
 	for _, item := range over.Items {

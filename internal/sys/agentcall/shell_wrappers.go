@@ -201,7 +201,11 @@ func (w wrapping) newShell(name string, args []value) (transparent bool) {
 	switch {
 	case strings.Contains(letters, "c"):
 		if len(args) > 0 {
-			w.line.script(args[0], at, s.withArguments(args[min(2, len(args)):]))
+			s = s.withArguments(args[min(2, len(args)):])
+			if len(args) > 1 { // as in find -exec sh -c 'cp a "$0"' {}
+				s.hints = s.hints.with("0", w.s.hints.patterns(args[1])...)
+			}
+			w.line.script(args[0], at, s)
 		}
 		return !strange
 	case len(args) > 0 && !strings.Contains(letters, "s"):

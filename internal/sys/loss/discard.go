@@ -272,9 +272,11 @@ func (d discard) restored(source string, pathspecs []string, index bool) survey 
 // arrivals lists the files to which earlier parts move work. Git cannot say yet whether a command reaches them.
 func (d discard) arrivals() (files []string) {
 	for file, work := range d.stock.moved {
-		known := file == work.to && exists(file) // a stash changes a file about which git can be asked
-		if !known && d.stock.place.RootOf(work.to) == d.root {
-			files = append(files, work.to)
+		for _, to := range work.to {
+			known := file == to && exists(file) // a stash changes a file about which git can be asked
+			if !known && d.stock.place.RootOf(to) == d.root {
+				files = append(files, to)
+			}
 		}
 	}
 	return files

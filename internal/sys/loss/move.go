@@ -3,14 +3,11 @@ package loss
 // A move loses the work that it replaces. The work that it takes along is followed to its new place.
 
 import (
-	"cmp"
 	"io/fs"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/places"
 	"github.com/deliberd/deliberd/internal/sys/protect"
@@ -36,7 +33,7 @@ func (e examiner) ofMove(parts []agentcall.Part, entries []string) survey {
 		if !spares || !exists(to) {
 			found.add(e.move(from, to))
 		}
-		if find, ok := findBefore(parts, source); ok && filepath.Base(to) == filepath.Base(source) {
+		if find, ok := feedingFind(parts, source); ok && filepath.Base(to) == filepath.Base(source) {
 			found.add(e.ofFoundMove(find, filepath.Dir(to), spares))
 		}
 	}
@@ -88,57 +85,12 @@ func (e examiner) move(from, to string) survey {
 // follow notes where a move takes some work, so that a later part is seen to lose it there.
 func (e examiner) follow(work survey, from, to string) {
 	for file, loss := range work.lost {
-		if rest, ok := strings.CutPrefix(cmp.Or(e.stock.moved[file].to, file), from); ok {
-			e.stock.moved[file] = movedWork{loss, to + rest}
-		}
-	}
-}
-
-// findBefore returns the last find before a part whose source is only known when it runs, as with -exec, xargs or a loop.
-func findBefore(parts []agentcall.Part, source string) (agentcall.Part, bool) {
-	p := parts[len(parts)-1]
-	unknown := func(i int) bool { return i < len(p.Words) && p.Words[i] == source }
-	anyName := !strings.Contains(source, "/") || strings.HasSuffix(source, ")")
-	if anyName && slices.ContainsFunc(agentcall.About(p).Unknown, unknown) {
-		for _, earlier := range slices.Backward(parts) {
-			if agentcall.About(earlier).Command.Found != nil {
-				return earlier, true
+		where := e.stock.placesOf(file)
+		for i, place := range where {
+			if rest, ok := strings.CutPrefix(place, from); ok {
+				where[i] = to + rest
+				e.stock.moved[file] = movedWork{loss, where}
 			}
 		}
 	}
-	return agentcall.Part{}, false
-}
-
-// ofFoundMove follows the work among the files that find selects into a directory. Two files of one name land in
-// the same place there. find's order is not known, so either may be lost.
-func (e examiner) ofFoundMove(find agentcall.Part, into string, spares bool) survey {
-	selected, named := selectionOf(find), map[string][]string{}
-	if selected.Empty {
-		return survey{}
-	}
-	work := e.stock.survey(e.ctx, target{paths: selected.paths(), only: func(file string) bool {
-		if selected.has(file) {
-			named[filepath.Base(file)] = append(named[filepath.Base(file)], file)
-		}
-		return selected.has(file) || selected.directoriesOf(file) != nil
-	}})
-	found := survey{lost: map[string]toolcall.Loss{}}
-	for _, file := range slices.Sorted(maps.Keys(work.lost)) {
-		content, entries := e.stock.content(file), selected.directoriesOf(file)
-		if selected.has(file) {
-			entries = append(entries, file)
-			replaces := func(other string) bool { return other != file && (content == "" || e.stock.content(other) != content) }
-			if !spares && slices.ContainsFunc(named[filepath.Base(file)], replaces) {
-				found.lost[file] = work.lost[file]
-			}
-		}
-		for _, from := range entries {
-			to := filepath.Join(into, filepath.Base(from), file[len(from):])
-			e.unsettled, e.stock.moved[file] = true, movedWork{work.lost[file], to}
-			if len(e.writes) <= maxMoved {
-				e.writes = append(e.writes, write{file: to, content: content, mixed: true})
-			}
-		}
-	}
-	return found
 }

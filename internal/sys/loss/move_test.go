@@ -15,12 +15,15 @@ func TestFilesOfOneNameThatFindMovesReplaceEachOther(t *testing.T) {
 			`find src -name 'clean.*' -exec mv {} flat/ \;`, `find src -name '*.go' -exec mv -n {} flat/ \;`,
 			`find docs -name '*.md' -exec mv {} flat/ \;`, `find src -type d -name old -exec mv {} flat/ \;`,
 			`find src -maxdepth 1 -name '*.go' -exec mv {} flat/ \;`, `find src -name '*.go'; mv "$D/edited.go" flat/`,
+			`find src -name '*.go' -exec mv {} flat/{} \;`, `find src -type f | while read f; do mv "$f" "$(dirname "$f")/a/"; done`,
+			`find src -type f | grep clean | xargs -I{} mv {} flat/`, `find src | wc -l; for f in $(ls *.log); do mv "$f" flat/; done`,
 			`find src -empty -exec mv {} flat/ \;`, `find src -name '*.go'; mv clean.go flat/`,
 			`find src -name '*.go' -exec mv {} {}.new \;`, `find src -name '*.go' -exec git mv {} flat/ \;`,
 		},
 		"destroy src/edited.go": {
 			`find src -name '*.go' -exec mv {} flat/ \;`, `mkdir flat && find src -type f -exec mv {} flat \;`,
 			`find src -name '*.go' | xargs -I% mv % flat/`, `find src -name '*.go' -print0 | xargs -0 mv -t flat`,
+			`for f in $(find src -name '*.go'); do mv "$f" flat/; done`, `find src -type f | sort | xargs -I{} mv {} flat/`,
 			`find src -name '*.go' | while read f; do mv "$f" flat/; done`, `mv $(find ./src -name '*.go') flat/`,
 		},
 	} {
@@ -46,5 +49,18 @@ func TestWorkIsFollowedThroughAMoveOfWhatFindSelects(t *testing.T) {
 			d.run(line)
 			d.expect(shell("rm -r build"), "destroy "+lost)
 		})
+	}
+}
+
+func TestWorkThatFindMayMoveIsFollowedToBothPlaces(t *testing.T) {
+	d := newDesk(t)
+	for _, line := range []string{
+		`mv notes.md dist/; find . -maxdepth 1 -name '*.md' -exec mv {} src/ \; ; rm dist/notes.md`,
+		`mv notes.md x; find . -name 'n*.md' -exec mv {} big/ \; ; echo hi > x`,
+		`mv notes.md src/a.md; find src -name '*.md' -exec mv {} big/ \; ; rm big/a.md`,
+		`find . -name 'n*.md' -size +1M -exec mv {} big/ \; ; mv notes.md x; rm x`,
+		`find . -name 'n*.md' -exec mv {} big/ \; ; mv big small; rm -r small`,
+	} {
+		d.expect(shell(line), "destroy notes.md")
 	}
 }

@@ -51,6 +51,16 @@ func (s selection) has(file string) bool {
 
 func (s selection) descends(levels int) bool { return s.MaxDepth < 0 || levels <= s.MaxDepth }
 
+// entriesOf lists what find may select that is a file or contains it, from the inside out.
+func (s selection) entriesOf(file string) []string {
+	entries := s.directoriesOf(file)
+	if s.has(file) {
+		entries = append(entries, file)
+	}
+	slices.Reverse(entries)
+	return entries
+}
+
 // directoriesOf lists the directories that find may select on its way to a file.
 func (s selection) directoriesOf(file string) (dirs []string) {
 	for _, start := range s.starts {

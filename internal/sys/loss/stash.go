@@ -91,7 +91,7 @@ func (d discard) noteStashed(stash string) {
 	for state, revision := range map[string]string{"modified": stash, "untracked": stash + "^3"} {
 		for name, blob := range d.filesOf(revision) {
 			if file := filepath.Join(d.root, name); blob != before[name] {
-				d.stock.moved[file] = movedWork{toolcall.Loss{State: state, Bytes: blob.bytes}, file}
+				d.stock.moved[file] = movedWork{toolcall.Loss{State: state, Bytes: blob.bytes}, []string{file}}
 			}
 		}
 	}

@@ -45,7 +45,7 @@ type stock struct {
 // movedWork is content that git lacks, and that an earlier part moves.
 type movedWork struct {
 	toolcall.Loss
-	to string
+	to []string // the places where it may be; there are several if a find may or may not select it
 }
 
 func newStock(place *places.Project, run *runfiles.Ledger) *stock {
@@ -130,12 +130,24 @@ func (s *stock) movedTo(ctx context.Context, path string) map[string]toolcall.Lo
 	if ctx.Err() != nil {
 		return lost
 	}
+	atPath := func(to string) bool {
+		rest, ok := strings.CutPrefix(to, path)
+		return ok && (rest == "" || rest[0] == filepath.Separator)
+	}
 	for file, work := range s.moved {
-		if rest, ok := strings.CutPrefix(work.to, path); ok && (rest == "" || rest[0] == filepath.Separator) {
+		if slices.ContainsFunc(work.to, atPath) {
 			lost[file] = work.Loss
 		}
 	}
 	return lost
+}
+
+// placesOf lists where the content that a file has today may be after the earlier parts.
+func (s *stock) placesOf(file string) []string {
+	if work, moved := s.moved[file]; moved {
+		return slices.Clone(work.to)
+	}
+	return []string{file}
 }
 
 // setAside finds the work that the run has moved to a scratch directory.

@@ -1,0 +1,89 @@
+package loss
+
+// The sources of a move may be what find selects, as with -exec, xargs or a loop.
+
+import (
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+)
+
+const maxPlaces = 16 // to which one file is followed within a call
+
+// feedingFind returns the last find before a move, if the move's only unknown word is a source of any name.
+func feedingFind(parts []agentcall.Part, source string) (find agentcall.Part, ok bool) {
+	p := parts[len(parts)-1]
+	unknown := agentcall.About(p).Unknown
+	anyName := !strings.Contains(source, "/") || strings.HasSuffix(source, ")")
+	if !anyName || len(unknown) != 1 || unknown[0] >= len(p.Words) || p.Words[unknown[0]] != source {
+		return find, false
+	}
+	for i, earlier := range slices.Backward(parts[:len(parts)-1]) {
+		if agentcall.About(earlier).Command.Found != nil {
+			next := parts[i+1]
+			filters := agentcall.About(next).Piped && len(next.Words) > 0 && !among(next.Words[0], "xargs read sort")
+			return earlier, !filters
+		}
+	}
+	return find, false
+}
+
+// ofFoundMove follows the work among the files that find selects into a directory. Two files of one name land in
+// the same place there. find's order is not known, so either may be lost.
+func (e examiner) ofFoundMove(find agentcall.Part, into string, spares bool) survey {
+	selected, named := selectionOf(find), map[string][]string{}
+	if selected.Empty {
+		return survey{}
+	}
+	work := e.stock.survey(e.ctx, target{paths: selected.paths(), only: func(file string) bool {
+		if selected.has(file) {
+			named[filepath.Base(file)] = append(named[filepath.Base(file)], file)
+		}
+		return len(selected.entriesOf(file)) > 0
+	}}).lost
+	for _, file := range slices.Sorted(maps.Keys(work)) {
+		e.mayFollow(file, work[file], selected, into)
+	}
+	found := survey{lost: map[string]toolcall.Loss{}}
+	isWork := func(file string) bool {
+		_, is := work[file]
+		return is
+	}
+	for _, name := range slices.Sorted(maps.Keys(named)) {
+		if files := named[name]; !spares && slices.ContainsFunc(files, isWork) && e.differ(files) {
+			for _, file := range slices.DeleteFunc(files, func(file string) bool { return !isWork(file) }) {
+				found.lost[file] = work[file]
+			}
+		}
+	}
+	return found
+}
+
+// mayFollow adds the places to which a move may take some work. The earlier ones stay, since find may not select it.
+func (e examiner) mayFollow(file string, loss toolcall.Loss, selected selection, into string) {
+	where := e.stock.placesOf(file)
+	for _, place := range e.stock.placesOf(file) {
+		for _, from := range selected.entriesOf(place) {
+			to := filepath.Join(into, filepath.Base(from), place[len(from):])
+			if len(where) < maxPlaces {
+				where = append(where, to)
+			}
+			if len(e.writes) <= maxMoved {
+				e.writes = append(e.writes, write{file: to, content: e.stock.content(file), mixed: true})
+			}
+		}
+	}
+	e.unsettled, e.stock.moved[file] = true, movedWork{loss, where}
+}
+
+// differ reports whether some files may not all have the same content.
+func (e examiner) differ(files []string) bool {
+	first := e.stock.content(files[0])
+	return slices.ContainsFunc(files[1:], func(file string) bool {
+		return file != files[0] && (first == "" || e.ctx.Err() != nil || e.stock.content(file) != first)
+	})
+}

@@ -38,7 +38,7 @@ func (e examiner) ofCommand(parts []agentcall.Part) survey {
 	found := survey{complete: usual && (!p.Opaque || about.Literal) && len(about.Dirs) > 0}
 	for _, dir := range about.Dirs {
 		found.add(e.ofCommandIn(dir, parts))
-		found.add(e.ofUnknown(p, dir, replaced(p)...))
+		found.add(e.ofUnknown(p, dir, slices.Concat(replaced(p), unknownLandings(p))...))
 	}
 	return found
 }

@@ -3,7 +3,9 @@ package loss
 // A copy loses the work that it overwrites, so its sources are compared with its targets.
 
 import (
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/effects"
@@ -61,4 +63,17 @@ func arrivalsOf(p agentcall.Part, dir string) (arrivals []*arrival) {
 		at[to].sources = append(at[to].sources, protect.Resolve(dir, landing.From)[0])
 	}
 	return arrivals
+}
+
+// unknownLandings spells where unknown sources land in a directory. The last slash in the text of such a word says
+// nothing about its last name, as $(ls new/*.js) shows, so that name is taken from what the word may become.
+func unknownLandings(p agentcall.Part) (names []string) {
+	copied := agentcall.About(p).Command.Copy
+	for _, landing := range copied.Landings {
+		dir, into := strings.CutSuffix(landing.To, "/"+path.Base(landing.From))
+		if into && !copied.Spares && agentcall.Patterns(p, landing.From) != nil {
+			names = append(names, dir+`/$(basename "`+landing.From+`")`)
+		}
+	}
+	return names
 }

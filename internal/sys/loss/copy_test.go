@@ -113,3 +113,21 @@ func TestACopyOfWhatDoesNotExistYetMayReplaceAnyWorkInItsTarget(t *testing.T) {
 		d.expect(shell(`make && cp -r build/ docs/`), "")
 	}
 }
+
+func TestAnUnknownSourceLandsUnderTheLastNameOfItsValue(t *testing.T) {
+	d := newDesk(t)
+	for want, lines := range map[string][]string{
+		"": {
+			`cp $(ls new/*.go) dist/`, `cp -n $(ls new/*.go) src/`, `cp "$(realpath src/clean.go)" docs/`, `cp "$(pwd)/clean.go" src/`,
+			`cp "$(mktemp /tmp/a.XXXXXX)" src/`, `cp "$(ls new/*.go)" src/other.go`,
+		},
+		"destroy": {
+			`cp $(ls new/*.go) src/`, `mv "$(ls -t new/*.go | head -1)" src`, "install -t src `ls new/*`", `rsync -a $(ls new/*) src/`,
+		},
+		"destroy src/edited.go": {`cp "$(realpath new/edited.go)" src/`, `f=$(realpath new/edited.go); cp "$f" src`},
+	} {
+		for _, line := range lines {
+			d.expect(shell(line), want)
+		}
+	}
+}

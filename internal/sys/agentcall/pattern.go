@@ -20,11 +20,15 @@ type Pattern string
 const (
 	gap       = "\x00" // any text
 	numberGap = "\x01" // a number or a date, which begins with a digit and has no slash
-	gaps      = gap + numberGap
+	foundGap  = "\x02" // any text, which is what a find has printed
+	gaps      = gap + numberGap + foundGap
 )
 
 // Known reports whether a pattern has no gap.
 func (p Pattern) Known() bool { return !strings.ContainsAny(string(p), gaps) }
+
+// IsFound reports whether a pattern is the output of a find, and nothing else.
+func (p Pattern) IsFound() bool { return p == foundGap }
 
 // start is the text before the first gap.
 func (p Pattern) start() string { return string(p[:strings.IndexAny(string(p)+gap, gaps)]) }
@@ -42,7 +46,7 @@ func (p Pattern) Dir() string {
 func (p Pattern) In(dir string) Pattern {
 	if p.Known() {
 		return Pattern(protect.Resolve(dir, string(p))[0])
-	} else if strings.HasPrefix(string(p), gap) { // it may be an absolute path, and .. after it leads to another one
+	} else if strings.IndexAny(string(p), gap+foundGap) == 0 { // it may be an absolute path, and .. after it leads to another one
 		first, rest, found := strings.Cut(string(p), "/")
 		if !found {
 			return p
@@ -55,7 +59,7 @@ func (p Pattern) In(dir string) Pattern {
 // Matching returns the texts that fit the pattern.
 func (p Pattern) Matching(texts []string) []string {
 	quoted := regexp.QuoteMeta(strings.ToValidUTF8(string(p), gap))
-	expression, err := regexp.Compile(`(?s)^` + strings.NewReplacer(gap, ".*", numberGap, `\d[^/]*`).Replace(quoted) + "$")
+	expression, err := regexp.Compile(`(?s)^` + strings.NewReplacer(gap, ".*", foundGap, ".*", numberGap, `\d[^/]*`).Replace(quoted) + "$")
 	return slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return err == nil && !expression.MatchString(text) })
 }
 

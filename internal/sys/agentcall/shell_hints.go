@@ -130,6 +130,8 @@ func (h hints) ofOutput(stmts ...*syntax.Stmt) (all []Pattern) {
 	switch program, args := path.Base(call.Args[0].Lit()), call.Args[1:]; {
 	case program == "mktemp", program == "tty":
 		return nil
+	case program == "find":
+		return []Pattern{foundGap}
 	case program == "date", program == "seq":
 		return []Pattern{numberGap}
 	case program == "realpath" && len(args) == 1:

@@ -14,22 +14,39 @@ import (
 
 const maxPlaces = 16 // to which one file is followed within a call
 
-// feedingFind returns the last find before a move, if the move's only unknown word is a source of any name.
+// feedingFind returns the last find before a move, if its results are a source and the move's only unknown word.
 func feedingFind(parts []agentcall.Part, source string) (find agentcall.Part, ok bool) {
 	p := parts[len(parts)-1]
 	unknown := agentcall.About(p).Unknown
-	anyName := !strings.Contains(source, "/") || strings.HasSuffix(source, ")")
-	if !anyName || len(unknown) != 1 || unknown[0] >= len(p.Words) || p.Words[unknown[0]] != source {
+	if len(unknown) != 1 || unknown[0] >= len(p.Words) || p.Words[unknown[0]] != source {
 		return find, false
 	}
+	substituted := slices.ContainsFunc(agentcall.Patterns(p, source), agentcall.Pattern.IsFound)
 	for i, earlier := range slices.Backward(parts[:len(parts)-1]) {
 		if agentcall.About(earlier).Command.Found != nil {
-			next := parts[i+1]
-			filters := agentcall.About(next).Piped && len(next.Words) > 0 && !among(next.Words[0], "xargs read sort")
-			return earlier, !filters
+			return earlier, substituted || !strings.Contains(source, "/") && handsOn(parts[i+1:], source)
 		}
 	}
 	return find, false
+}
+
+// handsOn reports whether the parts after a find give all its results to the last of them, by read, xargs or -exec.
+func handsOn(after []agentcall.Part, source string) bool {
+	pipedTo := func(p agentcall.Part, program string) bool {
+		return agentcall.About(p).Piped && slices.Index(p.Words, program) == 0
+	}
+	if pipedTo(after[0], "sort") {
+		after = after[1:]
+	}
+	if pipedTo(after[0], "read") {
+		return slices.Contains(after[0].Words[1:], strings.Trim(source, "${}"))
+	}
+	if pipedTo(after[0], "xargs") {
+		after = after[1:]
+	}
+	return !slices.ContainsFunc(after, func(p agentcall.Part) bool {
+		return !agentcall.About(p).Wrapped && len(p.Words) > 0
+	})
 }
 
 // ofFoundMove follows the work among the files that find selects into a directory. Two files of one name land in

@@ -54,6 +54,7 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 			`echo x > "$(git rev-parse --show-toplevel)/src/edited.go"`, `make | sudo tee "src/$(whoami)"`,
 			`save() { make > "$1"; }; save "link/$(whoami)"`, `ls | xargs -I{} cp clean.go {}`, `ln -sf clean.go "$(whoami)"`,
 			`find . -name '*.md' -exec sh -c 'echo > {}' \;`, `find new -type f -exec sh -c 'cp "$0" src/' {} \;`,
+			`make > "$(find docs -name '*.md')"`, `make > "$(find . -name docs)/Bücher.md"`,
 			`find docs -type f | xargs -n1 sh -c 'cp clean.go "$0"'`, `find new -type f -exec sh -c 'for f; do mv "$f" src/; done' sh {} +`,
 			`f=$(ls); mv clean.go "$f"`, `R="$(dirname "$0")/.."; make > "$R//./notes.md"`, `mv "$(ls)" gen/; rm -r gen`,
 			`cd src; make > "e$(whoami)"`, `cd src; make > "no$(whoami)"`,

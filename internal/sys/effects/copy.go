@@ -82,6 +82,8 @@ func (p copier) spares() bool {
 		return p.has("-n --dry-run --list-only") || p.has("--ignore-existing") && p.call.Does&Destroy == 0
 	case "cp":
 		return p.has("-n --no-clobber")
+	case "ln":
+		return !p.has("-f --force")
 	case "mv": // of -f and -n, the last one counts
 		for _, o := range slices.Backward(p.options) {
 			if among(o.name, "-f --force -n --no-clobber") {

@@ -40,6 +40,9 @@ func readFind(c *call) {
 	if len(e.acted) > 0 {
 		passed = anyOf(e.acted)
 	}
+	if c.Follows { // a link may be a shorter way to a file
+		c.Found.MaxDepth = -1
+	}
 	c.Found.Selection = passed
 	c.Found.Disposable = !c.Follows && (c.disposable(c.Found.Roots...) || c.disposableByName(c.Found))
 	if e.deletes && !c.Found.Disposable {

@@ -56,7 +56,7 @@ func replaced(p agentcall.Part) []string {
 	case len(written) == 0, agentcall.About(p).Command.Copy.Spares:
 	case name == "mv":
 		return written[len(written)/2:]
-	case among(name, "cp install rsync"), name == "ln" && hasOption(p, 'f', "--force"), overwrites(p):
+	case among(name, "cp install ln rsync"), overwrites(p):
 		return written
 	}
 	return nil
@@ -111,7 +111,7 @@ func (e examiner) ofCommandIn(dir string, parts []agentcall.Part) survey {
 	case among(name, "cp install rsync"):
 		return e.ofCopy(dir, p)
 	case name == "ln":
-		if e.unsettled = true; hasOption(p, 'f', "--force") {
+		if e.unsettled = true; !about.Command.Copy.Spares {
 			return e.replace("", entries...)
 		}
 		return survey{}

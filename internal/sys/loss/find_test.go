@@ -61,3 +61,10 @@ func TestFindSelectsANestedRepositoryAndItsHistoryByName(t *testing.T) {
 		}
 	}
 }
+
+func TestALinkThatFindFollowsLeadsBelowItsGreatestDepth(t *testing.T) {
+	d := newDesk(t)
+	d.Write("app/a/b/draft.md", "work\n")
+	d.Link("app/current", "app/a/b")
+	d.expect(shell("find -L . -maxdepth 2 -name draft.md -delete"), "destroy a/b/draft.md")
+}

@@ -17,10 +17,16 @@ import (
 
 // Patterns says what a file's name that a part spells may become when the line runs. It is nil for an exact name.
 func Patterns(p Part, name string) []Pattern {
-	if !p.Opaque || !strings.ContainsAny(name, "$`{") || slices.Contains(p.about.scratch, name) {
+	unknown := strings.ContainsAny(name, "$`{") || IsUnknown(p, name)
+	if !p.Opaque || !unknown || slices.Contains(p.about.scratch, name) {
 		return nil
 	}
 	return p.about.hints.patterns(value{text: name, is: produced})
+}
+
+// IsUnknown reports whether a word of a part is only known when the line runs.
+func IsUnknown(p Part, word string) bool {
+	return slices.ContainsFunc(p.about.Unknown, func(i int) bool { return i < len(p.Words) && p.Words[i] == word })
 }
 
 // hints has the patterns of what a line has last assigned to each variable. They outlast code that may have
@@ -97,11 +103,14 @@ func (h hints) ofParts(parts []syntax.WordPart) []Pattern {
 	return all
 }
 
+// unfilled matches the {} that xargs and find fill in, and the braces and wildcards of a glob that was not expanded.
+var unfilled = lazyregexp.New(`\{([^{}]*,[^{}]*)?\}|\*\*/|[*?]|\[[^/]+\]`)
+
 // ofPart is empty for a piece that makes the word the name of a new file, or of one that nothing in the line hints at.
 func (h hints) ofPart(part syntax.WordPart) []Pattern {
 	switch p := part.(type) {
-	case *syntax.Lit: // xargs and find fill in {}, and a glob may not have been expanded
-		return []Pattern{Pattern(strings.NewReplacer("{}", gap, "**/", gap, "*", gap).Replace(p.Value))}
+	case *syntax.Lit:
+		return []Pattern{Pattern(unfilled.ReplaceAllString(p.Value, gap))}
 	case *syntax.SglQuoted:
 		return []Pattern{Pattern(p.Value)}
 	case *syntax.DblQuoted:

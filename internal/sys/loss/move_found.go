@@ -17,8 +17,7 @@ const maxPlaces = 16 // to which one file is followed within a call
 // feedingFind returns the last find before a move, if its results are a source and the move's only unknown word.
 func feedingFind(parts []agentcall.Part, source string) (find agentcall.Part, ok bool) {
 	p := parts[len(parts)-1]
-	unknown := agentcall.About(p).Unknown
-	if len(unknown) != 1 || unknown[0] >= len(p.Words) || p.Words[unknown[0]] != source {
+	if len(agentcall.About(p).Unknown) != 1 || !agentcall.IsUnknown(p, source) {
 		return find, false
 	}
 	substituted := slices.ContainsFunc(agentcall.Patterns(p, source), agentcall.Pattern.IsFound)

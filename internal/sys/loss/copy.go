@@ -23,7 +23,7 @@ func (e examiner) ofCopy(dir string, p agentcall.Part) (found survey) {
 			continue
 		}
 		e.edit("", a.to)
-		if a.unknown && places.IsDir(a.to) && !deletes {
+		if a.unknown && places.IsDir(a.to) {
 			found.unnamed = found.unnamed || len(e.stock.survey(e.ctx, target{paths: []string{a.to}}).lost) > 0
 		}
 		found.add(e.stock.survey(e.ctx, target{paths: []string{a.to}, only: func(file string) bool {

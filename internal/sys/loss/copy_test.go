@@ -77,7 +77,8 @@ func TestASourceMayContainTheTargetOfItsCopy(t *testing.T) {
 	for want, lines := range map[string][]string{
 		"": {`rsync -a ./ docs/`, `rsync -a src/ ./`, `cp -r -t . src/.`, `cp -r docs/. .`, `rsync -a ../app/ ./`},
 		"destroy src/edited.go": {
-			`rsync -a ./ src/`, `rsync -at . src`, `echo edited.go | rsync -a --files-from=- . src/`,
+			`rsync -a ./ src/`, `rsync -a --ignore-existing --delete docs/ src/`,
+			`rsync -at . src`, `echo edited.go | rsync -a --files-from=- . src/`,
 		},
 	} {
 		for _, line := range lines {
@@ -102,7 +103,7 @@ func TestACopyOfWhatDoesNotExistYetMayReplaceAnyWorkInItsTarget(t *testing.T) {
 		"destroy": {
 			`mkdir stage && cp -r new stage/src && cp -r stage/src .`, `rsync -a new/ stage/ && rsync -a stage/ src/`,
 			`rsync -a backup:src/ src/`, `cp -r "$(mktemp -d)/." src`, `make && cp -rT build src`, `make && cp -r build/src/ .`,
-			`make && cp -r docs/. build/. src`,
+			`make && cp -r docs/. build/. src`, `make && cp -r build/. docs/. src`,
 		},
 	} {
 		for _, line := range lines {

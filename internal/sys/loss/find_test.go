@@ -12,7 +12,7 @@ func TestACommandOfFindDestroysTheWorkThatItReaches(t *testing.T) {
 			`find . -name app -exec cp -r new/. {} \;`, `cd src && find . -name '.*' -delete`,
 			`find src -type d -name 'edited.*' -exec rm -r {} +`, `find notes.md -type d -exec rm -r {} +`,
 			`find src -type d -exec install -m 644 clean.go {} \;`,
-			`find ../app -maxdepth 1 -name edited.go -exec cp clean.go {} \;`, `find .. -maxdepth 1 -name docs -exec cp -r new/. {} \;`,
+			`find ../app -maxdepth 1 -name edited.go -exec cp clean.go {} \;`, `find . -maxdepth 0 -name docs -exec cp -r new/. {} \;`,
 			`find src -empty -exec cp clean.go {} \;`, `find . -name 'clean.*' -exec cp copy.go {} \;`,
 		},
 		"destroy src/edited.go": {

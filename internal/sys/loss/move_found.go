@@ -93,7 +93,7 @@ func (e examiner) mayFollow(file string, loss toolcall.Loss, selected selection,
 			}
 		}
 	}
-	e.unsettled, e.stock.moved[file] = true, movedWork{loss, where}
+	e.stock.moved[file] = movedWork{loss, where}
 }
 
 // differ reports whether some files may not all have the same content.

@@ -2,6 +2,7 @@ package loss
 
 import (
 	"os"
+	"strings"
 	"testing"
 )
 
@@ -71,4 +72,12 @@ func TestWorkThatFindMayMoveIsFollowedToBothPlaces(t *testing.T) {
 	} {
 		d.expect(shell(line), "destroy notes.md")
 	}
+}
+
+func TestFilesThatFindMovesMayDifferIfTheyAreTooLargeToCompare(t *testing.T) {
+	d := newDesk(t)
+	d.Write("app/a/data.csv", strings.Repeat("a", maxContent+1))
+	d.Write("app/b/data.csv", strings.Repeat("b", maxContent+1))
+	d.expect(shell(`find a b -type f -exec mv {} flat/ \;`), "destroy a/data.csv b/data.csv")
+	d.expect(shell(`find a ./a -type f -exec mv {} flat/ \;`), "")
 }

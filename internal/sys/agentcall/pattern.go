@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
@@ -21,7 +22,8 @@ const (
 	gap       = "\x00" // any text
 	numberGap = "\x01" // a number or a date, which begins with a digit and has no slash
 	foundGap  = "\x02" // any text, which is what a find has printed
-	gaps      = gap + numberGap + foundGap
+	charGap   = "\x03" // one character that is no slash
+	gaps      = gap + numberGap + foundGap + charGap
 )
 
 // Known reports whether a pattern has no gap.
@@ -59,8 +61,46 @@ func (p Pattern) In(dir string) Pattern {
 // Matching returns the texts that fit the pattern.
 func (p Pattern) Matching(texts []string) []string {
 	quoted := regexp.QuoteMeta(strings.ToValidUTF8(string(p), gap))
-	expression, err := regexp.Compile(`(?s)^` + strings.NewReplacer(gap, ".*", foundGap, ".*", numberGap, `\d[^/]*`).Replace(quoted) + "$")
+	filled := strings.NewReplacer(gap, ".*", foundGap, ".*", numberGap, `\d[^/]*`, charGap, "[^/]").Replace(quoted)
+	expression, err := regexp.Compile(`(?s)^` + filled + "$")
 	return slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return err == nil && !expression.MatchString(text) })
+}
+
+// unfilled matches the {} that xargs and find fill in, and the braces and wildcards of a glob that was not expanded.
+var unfilled = lazyregexp.New(`\{([^{}]*,[^{}]*)?\}|\*\*/|[*?]|\[(\[:\w+:\]|[^]/])+\]`)
+
+// ofLiteral lists the patterns of a text that has no variables. The text has lost its quotes, so brackets and braces
+// may also stand for themselves, as in app/[id].
+func ofLiteral(text string) []Pattern {
+	all, end := []Pattern{""}, 0
+	for _, at := range unfilled.FindAllStringIndex(text, -1) {
+		piece := text[at[0]:at[1]]
+		meanings := []Pattern{gap}
+		switch {
+		case piece == "?":
+			meanings = []Pattern{charGap}
+		case piece[0] == '[':
+			meanings = []Pattern{Pattern(piece), charGap}
+		case piece[0] == '{' && piece != "{}":
+			meanings = []Pattern{Pattern(piece)}
+			for alternative := range strings.SplitSeq(piece[1:len(piece)-1], ",") {
+				meanings = append(meanings, ofLiteral(alternative)...)
+			}
+		}
+		all, end = continued(continued(all, []Pattern{Pattern(text[end:at[0]])}), meanings), at[1]
+	}
+	return continued(all, []Pattern{Pattern(text[end:])})
+}
+
+// continued joins each start with each end.
+func continued(starts, ends []Pattern) []Pattern {
+	var all []Pattern
+	for _, start := range starts {
+		for _, end := range ends {
+			all = append(all, start+end)
+		}
+	}
+	return fewPatterns(all)
 }
 
 // fewPatterns drops repeated patterns. Of too many or too long ones, it keeps their common start and end.

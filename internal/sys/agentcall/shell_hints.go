@@ -92,25 +92,16 @@ func parseSpelled(text string) *syntax.Word {
 func (h hints) ofParts(parts []syntax.WordPart) []Pattern {
 	all := []Pattern{""}
 	for _, part := range parts {
-		var longer []Pattern
-		for _, end := range h.ofPart(part) {
-			for _, start := range all {
-				longer = append(longer, start+end)
-			}
-		}
-		all = fewPatterns(longer)
+		all = continued(all, h.ofPart(part))
 	}
 	return all
 }
-
-// unfilled matches the {} that xargs and find fill in, and the braces and wildcards of a glob that was not expanded.
-var unfilled = lazyregexp.New(`\{([^{}]*,[^{}]*)?\}|\*\*/|[*?]|\[[^/]+\]`)
 
 // ofPart is empty for a piece that makes the word the name of a new file, or of one that nothing in the line hints at.
 func (h hints) ofPart(part syntax.WordPart) []Pattern {
 	switch p := part.(type) {
 	case *syntax.Lit:
-		return []Pattern{Pattern(unfilled.ReplaceAllString(p.Value, gap))}
+		return ofLiteral(p.Value)
 	case *syntax.SglQuoted:
 		return []Pattern{Pattern(p.Value)}
 	case *syntax.DblQuoted:

@@ -119,20 +119,27 @@ func TestAnUnknownSourceLandsUnderTheLastNameOfItsValue(t *testing.T) {
 	d := newDesk(t)
 	d.Write("templates/.editorconfig", "a template\n")
 	d.Write("templates/other", "a template\n")
+	d.Write("app/routes/[id]/page.tsx", "work\n")
 	d.Write("app/docs/.editorconfig", "work\n")
 	for want, lines := range map[string][]string{
 		"": {
 			`cp $(ls new/*.go) dist/`, `cp -n $(ls new/*.go) src/`, `cp "$(realpath src/clean.go)" docs/`, `cp "$(pwd)/clean.go" src/`,
 			`cp "$(mktemp /tmp/a.XXXXXX)" src/`, `cp "$(ls new/*.go)" src/other.go`,
 			`ln -s "$(which ls)" .`, `ln -s "$(realpath new/edited.go)" src`, `find new -type f -exec ln -s {} src/ \;`,
+			`d=dist; cp $d/{app.js,logo.png} src/`, `cp dist/**/*.{js,png} src/`, `cp "$(pwd)"/{LICENSE,README.txt} .`,
+			`cp "$(ls new/*.tsx)" 'routes/[other]/'`, `make > "$(pwd)/routes/[slug]/page.tsx"`, `cp clean.go src/[a-z].go`,
 			`cp new/[a-z]*.md src/`, `cp -r new/.* src`, `cp new/[a-z]*.go dist/`, `cp 'new/[a-z]*.go' src/`,
 		},
 		"destroy": {
 			`cp $(ls new/*.go) src/`, `mv "$(ls -t new/*.go | head -1)" src`, "install -t src `ls new/*`", `rsync -a $(ls new/*) src/`,
+			`cp "$(ls new/*.tsx)" 'routes/[id]/'`, `cp dist/**/*.{js,go} src/`,
 			`ln -sf "$(ls new/*.go)" src`, `cp new/[a-z]*.go src/`, `mv new/[[:lower:]]dit?d.go src`, `cp new/**/*.go src/`, `cp -r ../templates/.* docs`,
 			`for f in new/[a-z]*.go; do cp "$f" src/; done`, `cp -r ../templates/{*,.*} docs`, `cp clean.go src/[d-f]dited.go`,
 		},
-		"destroy src/edited.go": {`cp "$(realpath new/edited.go)" src/`, `f=$(realpath new/edited.go); cp "$f" src`},
+		"destroy routes/[id]/page.tsx": {`make > "$(pwd)/routes/[id]/page.tsx"`},
+		"destroy src/edited.go": {
+			`cp "$(realpath new/edited.go)" src/`, `f=$(realpath new/edited.go); cp "$f" src`, `cp "$(pwd)"/new/{edited.go,x} src/`,
+		},
 	} {
 		for _, line := range lines {
 			d.expect(shell(line), want)

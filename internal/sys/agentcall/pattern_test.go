@@ -37,3 +37,20 @@ func FuzzFewerPatternsMatchAllThatTheOthersDid(f *testing.F) {
 		}
 	})
 }
+
+// A quoted glob stands for itself, and the text of a value does not say whether it was quoted.
+func FuzzAGlobHasAPatternThatMatchesItsText(f *testing.F) {
+	for _, text := range []string{"app/[id]/{a,b*}.ts?", "[[:lower:]]**/{}", "{,}{a,{b,c}}[]"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if len(text) > maxPattern || strings.ContainsAny(text, gaps) {
+			t.Skip()
+		}
+		patterns := ofLiteral(text)
+		matches := func(p Pattern) bool { return len(p.Matching([]string{text})) == 1 }
+		if len(patterns) > maxPatterns || !slices.ContainsFunc(patterns, matches) {
+			t.Errorf("%q has the patterns %q", text, patterns)
+		}
+	})
+}

@@ -292,7 +292,7 @@ func TestHookStatusFailsWhileTheAgentWouldSkipTheHook(t *testing.T) {
 		{".claude/settings.local.json", `{"disableAllHooks": true}`, "disableAllHooks"},
 		{".claude/settings.local.json", `{"env": {"CLAUDE_CODE_SIMPLE": "1"}}`, "CLAUDE_CODE_SIMPLE"},
 		{".claude/settings.json", strings.Replace(claude, `".*"`, `"Read"`, 1), "has been changed"},
-		{".claude/settings.json", strings.Replace(claude, "720", "5", 1), "has been changed"},
+		{".claude/settings.json", strings.Replace(claude, `"timeout": 720`, `"timeout": 5`, 1), "has been changed"},
 		{".claude/settings.json", claude + "// note", "has comments"},
 		{".claude/settings.json", strings.Replace(claude, h.bin, "/nowhere/deliberd", 1), "its check fails"},
 		{".gemini/settings.json", `{"hooksConfig": {"disabled": ["deliberd"]},` + gemini[1:], "hooksConfig.disabled"},

@@ -22,7 +22,8 @@ type Landing struct {
 	From, To string
 }
 
-func (c Copy) targets() (files []string) {
+// Targets lists the places that get the content of a source.
+func (c Copy) Targets() (files []string) {
 	for _, landing := range c.Landings {
 		files = append(files, landing.To)
 	}

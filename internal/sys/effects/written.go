@@ -21,9 +21,11 @@ func (c *call) written() []string {
 	case c.name == "sort":
 		return parse("* -okt= --output=", c.args).values("-o --output")
 	case c.name == "mv":
-		return slices.Concat(c.Copy.Sources, c.Copy.targets())
+		return slices.Concat(c.Copy.Sources, c.Copy.Targets())
+	case c.name == "rsync":
+		return slices.Concat(c.Copy.Targets(), c.values("--log-file --write-batch --only-write-batch"))
 	case among(c.name, copiers):
-		return c.Copy.targets()
+		return c.Copy.Targets()
 	case c.name == "curl":
 		return c.downloads("--output-dir", "-o --output", c.has("-O --remote-name"))
 	case c.name == "wget":
@@ -40,7 +42,7 @@ func (c *call) writtenByGit() []string {
 	files := from(c.Files, 1) // after its directory
 	if n := len(files) - 1; c.Action[1] == "mv" && n > 0 {
 		move := copier{call: c, arguments: c.arguments}.to(files[:n], files[n])
-		return slices.Concat(move.Sources, move.targets())
+		return slices.Concat(move.Sources, move.Targets())
 	}
 	return files
 }

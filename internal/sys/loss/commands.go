@@ -51,15 +51,14 @@ func replacesPath(set string) bool {
 
 // replaced lists the files to which a command gives other content, as it spells them.
 func replaced(p agentcall.Part) []string {
-	written := agentcall.About(p).Command.Written
-	switch name := filepath.Base(p.Words[0]); {
-	case len(written) == 0, agentcall.About(p).Command.Copy.Spares:
-	case name == "mv":
-		return written[len(written)/2:]
-	case among(name, "cp install ln rsync"), overwrites(p):
-		return written
+	switch command := agentcall.About(p).Command; {
+	case len(command.Written) == 0, command.Copy.Spares:
+		return nil
+	case overwrites(p):
+		return command.Written
+	default:
+		return command.Copy.Targets()
 	}
-	return nil
 }
 
 // overwrites reports whether a command that writes files keeps nothing of what they had.

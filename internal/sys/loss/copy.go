@@ -52,6 +52,9 @@ func arrivalsOf(p agentcall.Part, dir string) (arrivals []*arrival) {
 	about := agentcall.About(p)
 	at := map[string]*arrival{}
 	for _, landing := range about.Command.Copy.Landings {
+		if into, ok := landsIn(landing); ok && mayMeanContent(p, landing.From) {
+			arrivals = append(arrivals, &arrival{to: protect.Resolve(dir, into+"/.")[0], unknown: true})
+		}
 		to := protect.Resolve(dir, landing.To)[0]
 		if at[to] == nil {
 			at[to] = &arrival{to: to}
@@ -65,12 +68,26 @@ func arrivalsOf(p agentcall.Part, dir string) (arrivals []*arrival) {
 	return arrivals
 }
 
+// landsIn returns the directory in which a source lands under its own name, if it does.
+func landsIn(landing effects.Landing) (dir string, ok bool) {
+	return strings.CutSuffix(landing.To, "/"+path.Base(landing.From))
+}
+
+// mayMeanContent reports whether an unknown source may become a word such as new/., which copies the content of a
+// directory without its name. For rsync, a final slash means the same.
+func mayMeanContent(p agentcall.Part, source string) bool {
+	return slices.ContainsFunc(agentcall.Patterns(p, source), func(value agentcall.Pattern) bool {
+		text := string(value)
+		return strings.HasSuffix(text, "/.") || path.Base(p.Words[0]) == "rsync" && strings.HasSuffix(text, "/")
+	})
+}
+
 // unknownLandings spells where unknown sources land in a directory. The last slash in the text of such a word says
 // nothing about its last name, as $(ls new/*.js) shows, so that name is taken from what the word may become.
 func unknownLandings(p agentcall.Part) (names []string) {
 	copied := agentcall.About(p).Command.Copy
 	for _, landing := range copied.Landings {
-		dir, into := strings.CutSuffix(landing.To, "/"+path.Base(landing.From))
+		dir, into := landsIn(landing)
 		if into && !copied.Spares && agentcall.Patterns(p, landing.From) != nil {
 			names = append(names, dir+`/$(basename "`+landing.From+`")`)
 		}

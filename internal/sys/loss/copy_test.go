@@ -128,11 +128,13 @@ func TestAnUnknownSourceLandsUnderTheLastNameOfItsValue(t *testing.T) {
 			`ln -s "$(which ls)" .`, `ln -s "$(realpath new/edited.go)" src`, `find new -type f -exec ln -s {} src/ \;`,
 			`d=dist; cp $d/{app.js,logo.png} src/`, `cp dist/**/*.{js,png} src/`, `cp "$(pwd)"/{LICENSE,README.txt} .`,
 			`cp "$(ls new/*.tsx)" 'routes/[other]/'`, `make > "$(pwd)/routes/[slug]/page.tsx"`, `cp clean.go src/[a-z].go`,
+			`rsync -a "$(pwd)"/{new,dist} src/`, `rsync -an "$(pwd)"/{new/,dist/} src/`, `cp -r "$(pwd)"/{new/.,src/.} dist/`,
 			`cp new/[a-z]*.md src/`, `cp -r new/.* src`, `cp new/[a-z]*.go dist/`, `cp 'new/[a-z]*.go' src/`,
 		},
 		"destroy": {
 			`cp $(ls new/*.go) src/`, `mv "$(ls -t new/*.go | head -1)" src`, "install -t src `ls new/*`", `rsync -a $(ls new/*) src/`,
 			`cp "$(ls new/*.tsx)" 'routes/[id]/'`, `cp dist/**/*.{js,go} src/`,
+			`rsync -a "$(pwd)"/{new/,dist/} src/`, `cp -r "$(pwd)"/{new/.,dist/.} src/`, `d="$(ls -d new)/"; rsync -a "$d" src`,
 			`ln -sf "$(ls new/*.go)" src`, `cp new/[a-z]*.go src/`, `mv new/[[:lower:]]dit?d.go src`, `cp new/**/*.go src/`, `cp -r ../templates/.* docs`,
 			`for f in new/[a-z]*.go; do cp "$f" src/; done`, `cp -r ../templates/{*,.*} docs`, `cp clean.go src/[d-f]dited.go`,
 		},

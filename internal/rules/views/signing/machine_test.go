@@ -93,6 +93,30 @@ func TestNoPacemakerMakesAVoterBreakItsPromise(t *testing.T) {
 	}
 }
 
+func TestAVoterThatHasMissedAStartPromisesOnlyGenerationsAfterItsCertificate(t *testing.T) {
+	p := newVoter(t, 1, 2)
+	seen := attest.Statement{View: attest.View{Epoch: 1, Generation: 2}, Kind: attest.Seen, Head: headAt(1)}
+	relayed := &attest.Message{View: seen.View}
+	for _, other := range []int{1, 2, 3} {
+		relayed.Statements = append(relayed.Statements, p.epoch.Voters.SignWith(seen, other, p.key(other)).Signed())
+	}
+	p.must(p.Step(p.epoch.Voters.Node(3), Message{Attest: relayed}))
+	for _, generation := range []uint64{1, 2} {
+		p.Promise(generation)
+		p.store()
+		if r := p.disk.Report; r != nil {
+			t.Fatalf("the voter has promised generation %d with a certificate of view %s", generation, r.Certificate.View)
+		}
+	}
+	p.Promise(3)
+	p.store()
+	r := p.disk.Report
+	if r == nil || r.Certificate == nil || r.Certificate.Statement != seen {
+		t.Fatalf("the report for the next generation is %+v", r)
+	}
+	p.must(r.Check(p.epoch.Voters, p.epoch.Opening))
+}
+
 func TestOnlyOtherVotersOfTheEpochVouchForAJournal(t *testing.T) {
 	p := newVoter(t, 1, 1, 0)
 	p.must(p.Remind(2, Reminder{Epoch: 2}))

@@ -5,7 +5,13 @@ package signing
 
 // MayPromise reports whether this node may sign a report for a generation.
 func (m *Machine) MayPromise(generation uint64) bool {
-	return m.HasKey() && m.vouched() && generation > m.Promised() && generation != Closed
+	return m.HasKey() && m.vouched() && generation > m.Promised() && generation != Closed && !m.certifiedSince(generation)
+}
+
+// certifiedSince reports whether this node holds a certificate of a generation or of a later one. It has then missed
+// a start. Its report would be invalid, because a report must name a certificate of an earlier view.
+func (m *Machine) certifiedSince(generation uint64) bool {
+	return m.top != nil && m.top.View.Generation >= generation
 }
 
 // Promise signs the report for a generation, if this node may.

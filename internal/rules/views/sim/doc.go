@@ -54,7 +54,8 @@
 //   - liveness: the last write is not attested at every honest node in time
 //   - resets: load or false accusers cause repeated resets
 //   - elections: Raft elects in a view with a fixed leader although no honest voter has failed
-//   - refused, panic
+//   - refused: an honest node signs a report, or sends a message, that another one would refuse
+//   - panic
 //
 // All of them hold with up to f Byzantine voters. With f+1, agreement must break.
 //

@@ -184,6 +184,9 @@ func (r *run) exposeReport(p *node, report *views.Report) {
 		if slices.ContainsFunc(p.reports, func(o *views.Report) bool { return o.View == report.View && o.Highest != report.Highest }) {
 			r.Violate("equivocation", "%s signs two reports for view %s", p, viewText(report.View))
 		}
+		if err := report.Check(ep.Voters, ep.opening.head); err != nil {
+			r.Violate("refused", "%s signs an invalid report for view %s: %v", p, viewText(report.View), err)
+		}
 		for _, s := range p.statements {
 			r.checkPromise(p, report, s)
 		}

@@ -42,6 +42,14 @@ func TestAResetOnSlowDisksEndsOnceTheDeadlineHasGrown(t *testing.T) {
 	}
 }
 
+// In this schedule a voter gets a certificate of a view, and then the others' promises, before it gets the start.
+func TestAVoterThatHasMissedAStartSignsNoInvalidReport(t *testing.T) {
+	t.Parallel()
+	if r := NewPlayer().Play(planOf(117923547316519), false); r.Violation != nil || r.Views == 0 {
+		t.Errorf("%d resets: %v", r.Views, r.Violation)
+	}
+}
+
 // In this schedule the Byzantine first leader resigns before its successor has begun the first view.
 func TestReplacingAByzantineFirstLeaderIsNoMistake(t *testing.T) {
 	t.Parallel()

@@ -165,7 +165,8 @@ func (m *Machine) wanted(t *tally) (uint64, Ground) {
 }
 
 // decide announces or withdraws this node's stop, and reports once q voters have stopped,
-// or f+1 have promised: one of those is honest, and has seen q stops.
+// or f+1 have promised: one of those is honest, and has seen q stops. If it holds a certificate
+// of that generation already, it waits for the start instead.
 func (m *Machine) decide() {
 	if !m.resets() {
 		m.stop, m.ground = 0, NoGround

@@ -8,8 +8,8 @@ func (m *Machine) MayPromise(generation uint64) bool {
 	return m.HasKey() && m.vouched() && generation > m.Promised() && generation != Closed && !m.certifiedSince(generation)
 }
 
-// certifiedSince reports whether this node holds a certificate of a generation or of a later one. It has then missed
-// a start. Its report would be invalid, because a report must name a certificate of an earlier view.
+// certifiedSince reports whether this node holds a certificate of a generation or of a later one, as it can
+// after missing a start. Its report would be invalid, because a report must name a certificate of an earlier view.
 func (m *Machine) certifiedSince(generation uint64) bool {
 	return m.top != nil && m.top.View.Generation >= generation
 }

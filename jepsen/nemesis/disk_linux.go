@@ -3,11 +3,14 @@ package nemesis
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/jepsen/cluster"
 )
 
@@ -44,15 +47,31 @@ func killAtSync(in *injection) (string, error) {
 func failSyncs(in *injection) (string, error) {
 	every := []int64{1, 1, 3, 17}[in.random.IntN(4)]
 	var count atomic.Int64
-	defer in.node.Host.OnSync(func() unix.Errno {
+	remove := in.node.Host.OnSync(func() unix.Errno {
 		if count.Add(1)%every == 0 {
 			return unix.EIO
 		}
 		return 0
-	})()
+	})
 	in.wait()
-	calls := count.Load()
-	return seen(calls >= every, "%d of %d fsyncs failed", calls/every, calls), nil
+	remove()
+	calls, restarted := count.Load(), restartIfNotSigning(in)
+	return seen(calls >= every, "%d of %d fsyncs failed%s", calls/every, calls, seen(restarted, "; it signed nothing, and was restarted")), nil
+}
+
+// restartIfNotSigning does what a node asks of its operator after a failed write to a journal. Such a node runs on
+// without signing, so it would otherwise remain a failed voter during the following faults.
+func restartIfNotSigning(in *injection) bool {
+	notSigning := func() bool {
+		st, _ := in.node.Status(in.ctx) // a node that is down has no problem to list, and starts again anyway
+		return slices.ContainsFunc(st.Problems, func(p api.Problem) bool { return p.Code == health.CodeNotSigning && p.Node == in.node.ID })
+	}
+	if !in.await(time.Second, notSigning) { // a node lists the problem with a short delay
+		return false
+	}
+	revive := in.node.Stop()
+	revive()
+	return true
 }
 
 func delaySyncs(in *injection) (string, error) {

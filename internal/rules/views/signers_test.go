@@ -2,6 +2,7 @@ package views
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 )
@@ -52,6 +53,46 @@ func TestVotersSeeThatAVoterWithholdsItsStatementsUntilItSignsAgain(t *testing.T
 	c.drops = nil
 	c.wantProgress()
 	c.wantNotSigning("")
+}
+
+// loseStatements has voter 2 miss what voter 0 signs for several checkpoints.
+func (c *cluster) loseStatements() {
+	c.drops = func(from, to int, m Message) bool { return from == 0 && to == 2 && m.Attest != nil }
+	c.writeSeveral()
+	c.run(signingGrace)
+	c.wantNotSigning("2")
+	c.drops = nil
+}
+
+func TestAVoterWhoseStatementsWereLostSignsAgainInAnIdleCluster(t *testing.T) {
+	c := newCluster(t, 4)
+	c.loseStatements()
+	c.run(time.Second)
+	c.wantNotSigning("")
+}
+
+func TestAVoterRepeatsALostStatementFromItsJournalAfterARestart(t *testing.T) {
+	c := newCluster(t, 4)
+	c.loseStatements()
+	c.restart(0)
+	c.run(time.Second)
+	c.wantNotSigning("")
+}
+
+func TestAnIdleClusterRepeatsALostStatementOnlyUntilItHasArrived(t *testing.T) {
+	c := newCluster(t, 4)
+	c.loseStatements()
+	var sent []string
+	c.drops = func(from, to int, m Message) bool {
+		if m.Attest != nil {
+			sent = append(sent, fmt.Sprintf("%d to %d", from, to))
+		}
+		return false
+	}
+	c.run(time.Minute)
+	if !slices.Equal(sent, []string{"0 to 2"}) {
+		t.Errorf("the voters have sent statements from %q", sent)
+	}
 }
 
 func TestVotersSeeThatAVoterSendsNoStatuses(t *testing.T) {

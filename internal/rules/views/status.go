@@ -117,6 +117,7 @@ func (m *Machine) hearVoter(from int, s *Status) error {
 	if s.Ask {
 		m.tell(from, false)
 	}
+	m.signer.Republish(from, s.reminder())
 	if s.View == m.View() && s.Attested > m.signer.FinalHead().Size && m.signer.Running() && m.Idle() {
 		// An idle engine asks for nothing, and a leader may have left this node out.
 		m.send(m.voters.Node(from), Message{Attest: &attest.Message{View: m.View(), Ask: true}})

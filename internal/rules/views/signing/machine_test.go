@@ -184,3 +184,69 @@ func TestOnlyStatementsThatACertificateCoversGoUnverified(t *testing.T) {
 		t.Error("a forged statement is taken after a fork")
 	}
 }
+
+// republished gives the voter a reminder of voter 3 that is empty, and returns the statements that it sends for that.
+func (p *voter) republished() (statements []attest.Signed) {
+	p.t.Helper()
+	before := len(p.ready.Send)
+	p.Republish(3, Reminder{Epoch: 1})
+	for _, parcel := range p.ready.Send[before:] {
+		m, err := Decode(parcel.Message)
+		p.must(err)
+		statements = append(statements, m.Attest.Statements...)
+	}
+	return statements
+}
+
+// attestWithoutVoter applies an entry, and proves a checkpoint for it that the three others have signed.
+func (p *voter) attestWithoutVoter() {
+	p.size++
+	p.Applied(p.Last(1))
+	for _, other := range []int{1, 2, 3} {
+		final := attest.Statement{View: p.view, Kind: attest.Final, Head: headAt(p.size)}
+		signed := p.epoch.Voters.SignWith(final, other, p.key(other)).Signed()
+		p.must(p.Step(p.epoch.Voters.Node(other), Message{Attest: &attest.Message{View: p.view, Statements: []attest.Signed{signed}}}))
+	}
+}
+
+func TestAStatementIsRepublishedOnlyOnceItIsDurable(t *testing.T) {
+	p := newVoter(t, 1, 2)
+	p.attestEntry()
+	p.attestWithoutVoter()
+	writing := p.Ready().Journal
+	if writing == nil || writing.Seen == nil || writing.Seen.Head != p.FinalHead() {
+		t.Fatalf("the voter stores %+v, and not a statement for the checkpoint", writing)
+	}
+	if sent := p.republished(); len(sent) > 0 {
+		t.Errorf("the voter has sent %v before its journal was durable", sent)
+	}
+	p.Advance()
+	if sent := p.republished(); len(sent) != 1 || sent[0] != *writing.Seen {
+		t.Errorf("the voter has sent %v, want %v", sent, *writing.Seen)
+	}
+}
+
+func TestNothingIsRepublishedByAVoterThatIsBusyOrHasStoppedSigning(t *testing.T) {
+	for name, change := range map[string]func(*voter){
+		"an entry waits": func(p *voter) {
+			p.size++
+			p.Applied(p.Last(1))
+		},
+		"the key is muted": func(p *voter) { p.mute() },
+		"it has promised a later view and missed a checkpoint": func(p *voter) {
+			p.Promise(1)
+			p.store()
+			p.attestWithoutVoter()
+		},
+	} {
+		p := newVoter(t, 1, 2)
+		p.attestEntry()
+		if sent := p.republished(); len(sent) != 1 {
+			t.Fatalf("an idle voter has sent %v", sent)
+		}
+		change(p)
+		if sent := p.republished(); len(sent) > 0 {
+			t.Errorf("%s, and the voter has sent %v", name, sent)
+		}
+	}
+}

@@ -96,6 +96,18 @@ func (m *Machine) publish(w *write) {
 	}
 }
 
+// Republish sends a voter this key's seen statement for the last checkpoint, if the voter's reminder lacks it.
+// An idle engine repeats nothing, so after a loss that voter would take this one for a voter that does not sign.
+func (m *Machine) Republish(to int, r Reminder) {
+	own := m.journal.Seen
+	if own == nil || !m.HasKey() || !m.stored(Journal{Seen: own}) || slices.Contains(r.Yours, *own) {
+		return
+	}
+	if m.Idle() && m.BaseAttested() && own.View == m.view && own.Head == m.attested.Head {
+		m.send(m.epoch.Voters.Node(to), Message{Attest: &attest.Message{View: m.view, Statements: []attest.Signed{*own}}})
+	}
+}
+
 // record has something stored. The machine keeps to it from now on, and shows it to
 // nobody before it is durable.
 func (m *Machine) record(j Journal) {
@@ -103,13 +115,13 @@ func (m *Machine) record(j Journal) {
 	m.unsaved.Merge(j)
 }
 
-// stored reports whether the journal's report or start, whichever is set in j, is durable.
+// stored reports whether the journal's seen statement, report or start, whichever is set in j, is durable.
 func (m *Machine) stored(j Journal) bool {
 	waiting := m.unsaved
 	if m.writing != nil {
 		waiting.Merge(m.writing.Journal)
 	}
-	return j.Report != nil && waiting.Report == nil || j.Start != nil && waiting.Start == nil
+	return j.Seen != nil && waiting.Seen == nil || j.Report != nil && waiting.Report == nil || j.Start != nil && waiting.Start == nil
 }
 
 // Send queues an encoded message. The pacemaker's statuses share the queue, so that all messages keep their order.

@@ -176,8 +176,9 @@ func (e *Engine) Known() uint64 {
 func (e *Engine) Size() uint64 { return e.last.Head.Size }
 
 // Idle reports whether ticks change nothing until something is applied or heard.
+// A voter is not idle before a quorum has answered it, because it cannot sign until then.
 func (e *Engine) Idle() bool {
-	return e.size(e.attested) >= e.last.Head.Size
+	return e.size(e.attested) >= e.last.Head.Size && (e.heard >= e.q || e.mute())
 }
 
 // Applied takes the end of the next entry of this node's log.

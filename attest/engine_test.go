@@ -191,6 +191,31 @@ func TestAVoterSignsOnlyOnceAQuorumHasRemindedIt(t *testing.T) {
 	}
 }
 
+func TestAVoterThatKnowsTheCheckpointAsksUntilAQuorumHasRemindedIt(t *testing.T) {
+	w := newNet(t, 4)
+	w.deliver()
+	w.applyAll("one")
+	w.deliver()
+	w.crash(3)
+	w.blocked = func(from, to int) bool { return from == 3 && to != 0 || to == 3 && from != 0 }
+	w.start(3)
+	w.run(60)
+	if p := w.nodes[3]; p.Attested() == nil || p.Idle() {
+		t.Fatalf("after one other voter's answer, it has attested %v, and Idle is %v", p.Attested(), p.Idle())
+	}
+	w.blocked = func(int, int) bool { return false }
+	w.run(120)
+	if !w.nodes[3].Idle() {
+		t.Fatal("it is not idle after all answers")
+	}
+	signed := w.nodes[3].signed
+	w.applyAll("two")
+	w.deliver()
+	if w.nodes[3].signed == signed {
+		t.Error("it does not sign the next entry")
+	}
+}
+
 // A leader gives half of the voters another log. No head of either is attested,
 // and both halves find the one who signed both.
 func TestAForkIsSeenAndItsAuthorProven(t *testing.T) {

@@ -95,6 +95,33 @@ func TestAnIdleClusterRepeatsALostStatementOnlyUntilItHasArrived(t *testing.T) {
 	}
 }
 
+func TestAVoterSignsAlthoughMostAnswersToItsFirstQuestionWereLost(t *testing.T) {
+	for name, begin := range map[string]func(*cluster){
+		"after a restart": func(c *cluster) { c.restart(0) },
+		"after a reset": func(c *cluster) {
+			for _, p := range c.members[:4] {
+				p.signer.Promise(1)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, 4)
+			c.writeSeveral()
+			c.drops = func(from, to int, m Message) bool { return to == 0 && from >= 2 && m.Attest != nil && m.Attest.Told }
+			begin(c)
+			c.run(time.Second)
+			c.drops = nil
+			c.run(time.Second)
+			c.writeSeveral()
+			c.run(time.Minute)
+			c.wantNotSigning("")
+			if p := c.members[0]; p.epoch.Journal.Seen.Head != p.log.head() {
+				t.Errorf("voter 0 has signed %v, and its log ends at %v", p.epoch.Journal.Seen.Head, p.log.head())
+			}
+		})
+	}
+}
+
 func TestVotersSeeThatAVoterSendsNoStatuses(t *testing.T) {
 	c := newCluster(t, 4)
 	c.drops = func(from, _ int, _ Message) bool { return from == 0 }

@@ -114,10 +114,10 @@ func (m *Machine) hearVoter(from int, s *Status) error {
 		return err
 	}
 	m.peers[from].status, m.peers[from].heardAt = s, m.now
+	m.signer.Republish(from, s.reminder())
 	if s.Ask {
 		m.tell(from, false)
 	}
-	m.signer.Republish(from, s.reminder())
 	if s.View == m.View() && s.Attested > m.signer.FinalHead().Size && m.signer.Running() && m.Idle() {
 		// An idle engine asks for nothing, and a leader may have left this node out.
 		m.send(m.voters.Node(from), Message{Attest: &attest.Message{View: m.View(), Ask: true}})

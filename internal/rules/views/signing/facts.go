@@ -10,7 +10,7 @@ func (m *Machine) View() attest.View { return m.view }
 // Promised is the generation below which this node signs nothing.
 func (m *Machine) Promised() uint64 { return m.journal.Promised() }
 
-// Idle reports whether the log waits for no signature.
+// Idle reports whether the log waits for no signature, and the key for no answer that it needs to sign.
 func (m *Machine) Idle() bool { return m.engine == nil || m.closed || m.engine.Idle() }
 
 // Running reports whether the view has begun here, or this node has left it.

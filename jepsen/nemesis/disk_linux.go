@@ -55,7 +55,8 @@ func failSyncs(in *injection) (string, error) {
 	})
 	in.wait()
 	remove()
-	calls, restarted := count.Load(), restartIfNotSigning(in)
+	calls := count.Load()
+	restarted := calls >= every && restartIfNotSigning(in) // without a failed fsync, a restart could only hide a fault
 	return seen(calls >= every, "%d of %d fsyncs failed%s", calls/every, calls, seen(restarted, "; it signed nothing, and was restarted")), nil
 }
 

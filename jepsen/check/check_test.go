@@ -370,6 +370,7 @@ var controls = map[string][]func(*history.History){
 		func(h *history.History) {
 			h.Faults[0].Faulty, h.Exits[0].Reason = false, "panic: runtime error: index out of range"
 		},
+		func(h *history.History) { h.Faults[0].Faulty, h.Exits[0].Hung = false, true },
 		func(h *history.History) { h.Exits[0].At = time.Minute },
 	},
 	"bounded-recovery": {

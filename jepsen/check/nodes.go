@@ -87,7 +87,7 @@ const exitGrace = 15 * time.Second
 func noCrash(h *history.History, v *Verdict) {
 	v.Checked = len(h.IDs)
 	for _, e := range h.Exits {
-		bug := strings.Contains(e.Reason, "runtime error") // which only damaged data excuse
+		bug := e.Hung || strings.Contains(e.Reason, "runtime error") // which only damaged data excuse
 		if !slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
 			return f.Fatal && (f.Faulty || !bug) && slices.Contains(f.Nodes, e.Node) && f.Start <= e.At && e.At <= f.End+exitGrace
 		}) {

@@ -88,7 +88,7 @@ func (n *Node) Start() {
 	cmd := n.command()
 	started, err := harness.Start(cmd, n.logFile(), n.Host.Start)
 	if err != nil {
-		n.recordExit(err.Error())
+		n.recordExit(history.Exit{Reason: err.Error()})
 		return
 	}
 	p := &process{Process: started, ended: make(chan struct{})}
@@ -99,7 +99,7 @@ func (n *Node) Start() {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		if reason, panicked := lastWords(p.Printed()); panicked || !p.stopped && n.stage.Load() == member {
-			n.recordExit(fmt.Sprintf("%v: %.400s", cmd.ProcessState, reason))
+			n.recordExit(history.Exit{Reason: fmt.Sprintf("%v: %.400s", cmd.ProcessState, reason)})
 		}
 		n.process = nil
 		time.AfterFunc(restartDelay, n.restart)
@@ -131,10 +131,11 @@ func lastWords(output string) (reason string, panicked bool) {
 	return strings.Join(strings.Fields(parts[len(parts)-1]), " "), false
 }
 
-func (n *Node) recordExit(reason string) {
+func (n *Node) recordExit(exit history.Exit) {
 	r := n.cluster.Recorder
 	r.With(func(h *history.History) {
-		h.Exits = append(h.Exits, history.Exit{At: r.Now(), Node: n.Name, Reason: reason})
+		exit.At, exit.Node = r.Now(), n.Name
+		h.Exits = append(h.Exits, exit)
 	})
 }
 
@@ -179,7 +180,7 @@ func (n *Node) killHung() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.signal(unix.SIGKILL); n.paused == 0 {
-		n.recordExit(fmt.Sprintf("killed, since it still ran %v after it was told to stop", stopLimit))
+		n.recordExit(history.Exit{Hung: true, Reason: fmt.Sprintf("killed, since it still ran %v after it was told to stop", stopLimit)})
 	}
 }
 

@@ -68,7 +68,8 @@ type Head struct {
 type Exit struct {
 	At     time.Duration `json:"at_ns"`
 	Node   string        `json:"node"`
-	Reason string        `json:"reason"` // its panic, or its last words
+	Reason string        `json:"reason"`         // its panic, or its last words
+	Hung   bool          `json:"hung,omitempty"` // the harness killed it, because it had ignored the signal to stop
 }
 
 // Recovery is how the cluster fared once all faults were healed.

@@ -95,6 +95,36 @@ func TestAnIdleClusterRepeatsALostStatementOnlyUntilItHasArrived(t *testing.T) {
 	}
 }
 
+func TestAVoterThatSkipsAViewRepeatsNoStatementOfTheViewBefore(t *testing.T) {
+	c := newCluster(t, 4)
+	c.loseStatements()
+	c.drops = func(from, _ int, m Message) bool { return from == 0 && m.Attest != nil && !m.Attest.Ask }
+	c.members[0].signer.Promise(2)
+	for _, p := range c.members[1:4] {
+		p.signer.Promise(1)
+	}
+	c.run(time.Second)
+	c.drops = nil
+	c.run(time.Second)
+	if p := c.members[2]; p.final.View.Generation != 1 || p.Signing(0) {
+		t.Errorf("voter 2 has a checkpoint of %s, and says that voter 0 signs: %v", p.final.View, p.Signing(0))
+	}
+}
+
+func TestANodeThatSignsNothingIsIdleAfterOneAnswer(t *testing.T) {
+	c := newCluster(t, 4)
+	c.writeSeveral()
+	c.members[2].down, c.members[3].down = true, true
+	c.members[0].epoch.Journal.Muted = true
+	for _, i := range []int{0, 4} { // a muted voter and the observer
+		c.restart(i)
+		c.run(3 * time.Second)
+		if !c.members[i].Idle() {
+			t.Errorf("member %d is not idle", i)
+		}
+	}
+}
+
 func TestAVoterSignsAlthoughMostAnswersToItsFirstQuestionWereLost(t *testing.T) {
 	for name, begin := range map[string]func(*cluster){
 		"after a restart": func(c *cluster) { c.restart(0) },

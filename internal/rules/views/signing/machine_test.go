@@ -232,7 +232,10 @@ func TestNothingIsRepublishedByAVoterThatIsBusyOrHasStoppedSigning(t *testing.T)
 			p.size++
 			p.Applied(p.Last(1))
 		},
-		"the key is muted": func(p *voter) { p.mute() },
+		"the key is muted": func(p *voter) {
+			p.mute()
+			p.must(p.Step(p.epoch.Voters.Node(1), Message{Attest: &attest.Message{View: p.view, Statements: p.attested.Statements()}}))
+		},
 		"it has promised a later view and missed a checkpoint": func(p *voter) {
 			p.Promise(1)
 			p.store()

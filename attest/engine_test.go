@@ -170,13 +170,19 @@ func TestAKeyWithAnOldJournalStaysMute(t *testing.T) {
 	}
 }
 
-func TestAVoterSignsOnlyOnceAQuorumHasRemindedIt(t *testing.T) {
+// newNetWithCrashedVoter has attested one entry. Voter 3 has crashed since, and will reach only voter 0.
+func newNetWithCrashedVoter(t *testing.T) *net {
 	w := newNet(t, 4)
 	w.deliver()
 	w.applyAll("one")
 	w.deliver()
 	w.crash(3)
 	w.blocked = func(from, to int) bool { return from == 3 && to != 0 || to == 3 && from != 0 }
+	return w
+}
+
+func TestAVoterSignsOnlyOnceAQuorumHasRemindedIt(t *testing.T) {
+	w := newNetWithCrashedVoter(t)
 	signed := w.nodes[3].signed
 	w.start(3)
 	w.apply(3, "two")
@@ -192,12 +198,7 @@ func TestAVoterSignsOnlyOnceAQuorumHasRemindedIt(t *testing.T) {
 }
 
 func TestAVoterThatKnowsTheCheckpointAsksUntilAQuorumHasRemindedIt(t *testing.T) {
-	w := newNet(t, 4)
-	w.deliver()
-	w.applyAll("one")
-	w.deliver()
-	w.crash(3)
-	w.blocked = func(from, to int) bool { return from == 3 && to != 0 || to == 3 && from != 0 }
+	w := newNetWithCrashedVoter(t)
 	w.start(3)
 	w.run(60)
 	if p := w.nodes[3]; p.Attested() == nil || p.Idle() {

@@ -67,12 +67,17 @@ func (p *voter) attestEntry() (s attest.Statement) {
 	for _, kind := range []attest.Kind{attest.Seen, attest.Final} {
 		s = attest.Statement{View: p.view, Kind: kind, Head: headAt(p.size)}
 		for _, other := range []int{1, 2} {
-			signed := p.epoch.Voters.SignWith(s, other, p.key(other)).Signed()
-			p.must(p.Step(p.epoch.Voters.Node(other), Message{Attest: &attest.Message{View: p.view, Statements: []attest.Signed{signed}}}))
+			p.receive(other, s)
 			p.store()
 		}
 	}
 	return s
+}
+
+// receive delivers a statement that another voter has signed.
+func (p *voter) receive(from int, s attest.Statement) {
+	signed := p.epoch.Voters.SignWith(s, from, p.key(from)).Signed()
+	p.must(p.Step(p.epoch.Voters.Node(from), Message{Attest: &attest.Message{View: p.view, Statements: []attest.Signed{signed}}}))
 }
 
 func TestNoPacemakerMakesAVoterBreakItsPromise(t *testing.T) {
@@ -203,9 +208,7 @@ func (p *voter) attestWithoutVoter() {
 	p.size++
 	p.Applied(p.Last(1))
 	for _, other := range []int{1, 2, 3} {
-		final := attest.Statement{View: p.view, Kind: attest.Final, Head: headAt(p.size)}
-		signed := p.epoch.Voters.SignWith(final, other, p.key(other)).Signed()
-		p.must(p.Step(p.epoch.Voters.Node(other), Message{Attest: &attest.Message{View: p.view, Statements: []attest.Signed{signed}}}))
+		p.receive(other, attest.Statement{View: p.view, Kind: attest.Final, Head: headAt(p.size)})
 	}
 }
 

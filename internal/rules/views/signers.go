@@ -22,7 +22,7 @@ func (m *Machine) Signing(voter int) bool {
 	switch {
 	case m.signer.EpochClosed():
 		return true
-	case m.Silenced(voter):
+	case m.Silenced(voter), m.AwaitsReset(voter):
 		return false
 	case m.self == pbft.Observer: // it gets neither statements nor regular statuses
 		return true
@@ -30,6 +30,34 @@ func (m *Machine) Signing(voter int) bool {
 		return false
 	}
 	return p.missed < missedLimit || m.now-p.missedAt <= signingGrace
+}
+
+// AwaitsReset reports whether a voter, which may be this node, has said for signingGrace that it
+// signs nothing more in its view. A reset that is under way normally ends sooner.
+func (m *Machine) AwaitsReset(voter int) bool {
+	return m.doneWithView(voter) && m.now-max(m.peers[voter].willingAt, m.enteredAt) > signingGrace
+}
+
+// doneWithView reports whether a voter will sign again only in a later view. A status shows a
+// promise, but not that its sender has left the view.
+func (m *Machine) doneWithView(voter int) bool {
+	switch {
+	case m.signer.EpochClosed():
+		return false
+	case voter == m.self:
+		return m.resets() && (m.Promised() > m.View().Generation || m.signer.Left())
+	}
+	s := m.heard(voter)
+	return s != nil && s.Promised > s.View.Generation
+}
+
+// noteWilling records which voters may still sign in their views.
+func (m *Machine) noteWilling() {
+	for i := range m.peers {
+		if !m.doneWithView(i) {
+			m.peers[i].willingAt = m.now
+		}
+	}
 }
 
 // countMissed notes which voters have not signed as far as a new checkpoint. An honest voter

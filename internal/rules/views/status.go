@@ -14,6 +14,8 @@ type peer struct {
 
 	missed   int           // checkpoints since its last new statement
 	missedAt time.Duration // of the first of them
+
+	willingAt time.Duration // when it was last not known to be done with its view
 }
 
 // interval is the time between two statuses.
@@ -84,6 +86,7 @@ func (m *Machine) pulse() {
 		return
 	}
 	m.statusAt = m.now + m.interval()
+	m.noteWilling()
 	m.announce()
 	m.signer.Repeat()
 }

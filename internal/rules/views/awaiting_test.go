@@ -1,0 +1,116 @@
+package views
+
+import (
+	"fmt"
+	"testing"
+	"time"
+)
+
+// wantAwaitingReset checks which voters say that voter 0 awaits a reset.
+func (c *cluster) wantAwaitingReset(saidBy string) {
+	c.t.Helper()
+	got := ""
+	for i, p := range c.members {
+		if p.AwaitsReset(0) {
+			got += fmt.Sprint(i)
+		}
+	}
+	if got != saidBy {
+		c.t.Errorf("members %q say that voter 0 awaits a reset, want %q", got, saidBy)
+	}
+}
+
+// resignLeader has the leader give up the lead.
+func (c *cluster) resignLeader() {
+	c.members[c.voters.Index(c.members[1].sees.Leader)].sees.Resigned = true
+	c.run(3 * time.Second)
+}
+
+// newFixedAfter is an idle cluster that has run for some time, and whose leader has resigned so often.
+func newFixedAfter(t *testing.T, resignations int) *cluster {
+	c := newFixed(t, 4)
+	for range resignations {
+		c.resignLeader()
+	}
+	c.run(2 * signingGrace)
+	return c
+}
+
+func TestAnIdleClusterSeesThatAVoterHasReportedAloneUntilTheLeaderResigns(t *testing.T) {
+	for generation, role := range []string{"leader", "follower"} {
+		t.Run(role, func(t *testing.T) {
+			c := newFixedAfter(t, generation)
+			next := uint64(generation + 1)
+			c.members[0].signer.Promise(next)
+			c.run(signingGrace - time.Second)
+			c.wantNotSigning("") // the reset may be under way
+			c.run(4 * time.Second)
+			c.wantNotSigning("01234")
+			c.wantAwaitingReset("0123")
+
+			c.resignLeader()
+			c.wantGeneration(next)
+			c.wantNotSigning("")
+			c.wantAwaitingReset("")
+			c.members[3].down = true
+			c.wantProgress()
+		})
+	}
+}
+
+func TestAVoterThatHasReportedAloneIsStillSeenAfterItsRestart(t *testing.T) {
+	c := newFixedAfter(t, 1)
+	c.members[0].signer.Promise(2)
+	c.run(2 * signingGrace)
+	c.restart(0)
+	c.run(signingGrace + 3*time.Second)
+	c.wantNotSigning("01234")
+}
+
+func TestAVoterAwaitsTheGenerationThatItHasPromised(t *testing.T) {
+	c := newFixedAfter(t, 1)
+	c.members[0].signer.Promise(3)
+	c.run(2 * signingGrace)
+	c.resignLeader()
+	c.wantGeneration(2)
+	c.wantAwaitingReset("0123")
+	c.resignLeader()
+	c.wantGeneration(3)
+	c.wantNotSigning("")
+}
+
+func TestAVoterThatHasLeftItsViewSaysThatItAwaitsAReset(t *testing.T) {
+	c := newFixedAfter(t, 1)
+	c.members[0].Revoked()
+	c.run(signingGrace + 3*time.Second)
+	c.wantNotSigning("04")
+	c.wantAwaitingReset("0")
+	c.resignLeader()
+	c.wantNotSigning("")
+}
+
+func TestAVoterThatIsDownOrHasNoKeyAwaitsNoReset(t *testing.T) {
+	c := newFixedAfter(t, 1)
+	c.members[0].signer.Promise(2)
+	c.run(2 * signingGrace)
+	c.members[0].down = true
+	c.run(3 * time.Second)
+	c.wantAwaitingReset("0")
+
+	c.members[0].epoch.Journal.Muted = true
+	c.restart(0)
+	c.run(2 * signingGrace)
+	c.wantNotSigning("01234")
+	c.wantAwaitingReset("")
+}
+
+func TestALeaderThatResignsDuringAResetDoesNotChangeItsGround(t *testing.T) {
+	c := newFixedAfter(t, 0)
+	leader := c.members[0]
+	leader.signer.Promise(1)
+	leader.cause, leader.sees.Resigned = Stall, true
+	c.run(time.Second)
+	if got := leader.status().Ground; got != Stall {
+		t.Errorf("the leader gives the ground %v", got)
+	}
+}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/oklog/ulid/v2"
 
-	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/service/health"
@@ -132,9 +131,7 @@ func (r *resignations) stepDown() (string, error) {
 		return "", machine.Refuse(codeNoSuccessor, "add voters first (`deliberd help grow`)", "this node is the only voter")
 	}
 	const fix = "bring back the voters that `deliberd status` names, and try again"
-	// A voter may be behind because of this leader, which is a reason to resign.
-	problems := slices.DeleteFunc(r.monitor.Problems(), func(p api.Problem) bool { return p.Code == status.CodeVoterBehind })
-	if r.monitor.MayFail(problems) < 0 {
+	if !r.monitor.CanReplaceLeader() {
 		return "", machine.Refuse(codeNoSuccessor, fix, "too few voters work to replace this node, so it continues to lead")
 	}
 	ctx, cancel := context.WithTimeout(r.life.Context(), resignPatience)

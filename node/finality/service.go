@@ -86,6 +86,7 @@ type Service struct {
 	extended   chan struct{} // closed when this node's log grows
 	recent     heads
 	notSigning []string        // see [Service.Signing]
+	awaiting   []string        // see [Service.AwaitingReset]
 	diverged   map[string]bool // voters that signed another log in this view
 	before     attest.Head     // the last one applied
 	behind     time.Time       // since when the log has gone on without a higher attested head

@@ -4,15 +4,18 @@ import "time"
 
 // noteSigners copies what the machine knows of the voters' signing, for other goroutines.
 func (d *driver) noteSigners() {
-	var idle []string
+	var idle, awaiting []string
 	for i := 0; d.voters != nil && !d.skipping && i < d.voters.N(); i++ {
 		if id := d.voters.Node(i); d.entered && !d.machine.Signing(i) || !d.entered && id == d.cfg.Self {
 			idle = append(idle, id)
 		}
+		if d.entered && d.machine.AwaitsReset(i) {
+			awaiting = append(awaiting, d.voters.Node(i))
+		}
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.notSigning = idle
+	d.notSigning, d.awaiting = idle, awaiting
 }
 
 // Signing lists the voters that sign no checkpoints, and says for how long applied entries
@@ -24,4 +27,11 @@ func (s *Service) Signing() (notSigning []string, waited time.Duration) {
 		waited = time.Since(s.behind)
 	}
 	return s.notSigning, waited
+}
+
+// AwaitingReset lists the voters that sign no checkpoints until the next reset. The caller must not change the list.
+func (s *Service) AwaitingReset() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.awaiting
 }

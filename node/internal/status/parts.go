@@ -69,6 +69,7 @@ type bftView interface {
 }
 
 type finalityView interface {
+	AwaitingReset() []string
 	Forked() bool
 	Lacking() time.Duration
 	Overtaken() bool

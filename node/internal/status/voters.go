@@ -23,13 +23,14 @@ const attestPatience = 10 * time.Second
 // Codes of the problems of other voters.
 const (
 	codeVoterDown   = "voter_down"
-	CodeVoterBehind = "voter_behind"
+	codeVoterBehind = "voter_behind"
 )
 
 // voterProblems names each voter that is down, stays behind, does not sign or has no free space.
 func (mon *Monitor) voterProblems() (out []api.Problem) {
 	c, responding := mon.core.Members(), mon.parts.Standings.Responding()
 	notSigning, _ := mon.parts.Finality.Signing()
+	awaitingReset := mon.parts.Finality.AwaitingReset()
 	for _, m := range c.Members {
 		if c.Self == "" || !slices.Contains(c.Voters, m.Node) {
 			continue
@@ -51,13 +52,16 @@ func (mon *Monitor) voterProblems() (out []api.Problem) {
 				"check the disk, and restart the node")
 		case a.Answers && a.Says.DiskFree != nil && store.RoomOf(*a.Says.DiskFree) == store.Full:
 			add(store.CodeDiskFull, "has a full disk", "ask its operator to free some space")
+		case slices.Contains(awaitingReset, m.Node):
+			add(health.CodeNotSigning, "signs no checkpoints until the next reset",
+				"have the leader's operator run `deliberd peers resign` (`deliberd help recovery#signing-again`)")
 		case slices.Contains(notSigning, m.Node):
 			add(health.CodeNotSigning, "signs no checkpoints",
 				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` "+
 					"(`deliberd help recovery#signing-again`); otherwise see its status and log",
 					health.Short(m.Node), cmp.Or(m.UnconfirmedFor, m.Operator)))
 		case a.Stuck >= peers.StuckAfter:
-			add(CodeVoterBehind, "runs, but shows no progress in the log",
+			add(codeVoterBehind, "runs, but shows no progress in the log",
 				"see its status, and check that large packets pass between it and the leader")
 		case a.Answers && a.Says.DiskFull: // it still follows and signs, so it has not failed
 			out = append(out, api.Problem{
@@ -86,6 +90,15 @@ func (mon *Monitor) MayFail(problems []api.Problem) int {
 		}
 	}
 	return mon.links.Load().MayFail(v)
+}
+
+// CanReplaceLeader reports whether a quorum would work under another leader. A voter may be behind
+// because of this leader, and one that awaits a reset signs again after it, so neither counts as failed.
+func (mon *Monitor) CanReplaceLeader() bool {
+	awaitingReset := mon.parts.Finality.AwaitingReset()
+	return mon.MayFail(slices.DeleteFunc(mon.Problems(), func(p api.Problem) bool {
+		return p.Code == codeVoterBehind || p.Code == health.CodeNotSigning && slices.Contains(awaitingReset, p.Node)
+	})) >= 0
 }
 
 // attestationProblems reports that the log gets no checkpoints.

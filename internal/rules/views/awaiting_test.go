@@ -89,19 +89,65 @@ func TestAVoterThatHasLeftItsViewSaysThatItAwaitsAReset(t *testing.T) {
 	c.wantNotSigning("")
 }
 
-func TestAVoterThatIsDownOrHasNoKeyAwaitsNoReset(t *testing.T) {
+func TestLostStatusesDoNotHideThatAVoterAwaitsAReset(t *testing.T) {
 	c := newFixedAfter(t, 1)
 	c.members[0].signer.Promise(2)
 	c.run(2 * signingGrace)
-	c.members[0].down = true
+	c.drops = func(from, _ int, _ Message) bool { return from == 0 }
 	c.run(3 * time.Second)
-	c.wantAwaitingReset("0")
+	c.drops = nil
+	c.run(time.Second)
+	c.wantAwaitingReset("0123")
+}
 
+func TestAVoterThatFailsDuringAResetDoesNotAwaitAnother(t *testing.T) {
+	c := newFixedAfter(t, 1)
+	c.members[0].signer.Promise(2)
+	c.run(time.Second)
+	c.members[0].down = true
+	c.resignLeader()
+	c.wantGeneration(2)
+	c.run(2 * signingGrace)
+	c.wantAwaitingReset("")
+}
+
+func TestAVoterWithoutAKeyAwaitsNoReset(t *testing.T) {
+	c := newFixedAfter(t, 1)
+	c.members[0].signer.Promise(2)
+	c.run(2 * signingGrace)
 	c.members[0].epoch.Journal.Muted = true
 	c.restart(0)
 	c.run(2 * signingGrace)
 	c.wantNotSigning("01234")
 	c.wantAwaitingReset("")
+}
+
+func TestNoResignationIsAwaitedWhereItCausesNoReset(t *testing.T) {
+	t.Run("before version 3", func(t *testing.T) {
+		c := newCluster(t, 4)
+		c.members[0].signer.Promise(1)
+		c.run(2 * signingGrace)
+		c.wantNotSigning("01234")
+		c.wantAwaitingReset("")
+	})
+	t.Run("with three voters", func(t *testing.T) {
+		c := newCluster(t, 3)
+		c.see(func(o *Observation) { o.Upgraded = true })
+		c.members[0].Revoked()
+		c.run(2 * signingGrace)
+		c.wantNotSigning("03")
+		c.wantAwaitingReset("")
+	})
+}
+
+func TestNoVoterIsReportedDuringALongReset(t *testing.T) {
+	c := newFixedAfter(t, 0)
+	c.drops = func(_, _ int, m Message) bool { return m.Report != nil }
+	for _, p := range c.members[:4] {
+		p.signer.Promise(1)
+	}
+	c.runWith(2*signingGrace, func() { c.wantNotSigning("") })
+	c.wantGeneration(0)
 }
 
 func TestALeaderThatResignsDuringAResetDoesNotChangeItsGround(t *testing.T) {

@@ -36,7 +36,7 @@ func (m *Machine) stateLeadership(s *Status) {
 	}
 	s.Cramped, s.Elects = o.Cramped, o.Leadership == Elected
 	// A reset that is under way keeps its ground. A promise that the others have not joined must not keep a leader in office.
-	underWay := m.Promised() != m.View().Generation && !m.AwaitsReset(m.self)
+	underWay := m.Promised() != m.View().Generation && !m.sidelined(m.self)
 	if (o.Resigned || m.outlived()) && !underWay { // also without a key, which asks for nothing else
 		s.Stop, s.Ground = max(s.Stop, m.View().Generation+1), Resigned
 	}

@@ -22,7 +22,7 @@ func (m *Machine) Signing(voter int) bool {
 	switch {
 	case m.signer.EpochClosed():
 		return true
-	case m.Silenced(voter), m.AwaitsReset(voter):
+	case m.Silenced(voter), m.sidelined(voter):
 		return false
 	case m.self == pbft.Observer: // it gets neither statements nor regular statuses
 		return true
@@ -32,29 +32,36 @@ func (m *Machine) Signing(voter int) bool {
 	return p.missed < missedLimit || m.now-p.missedAt <= signingGrace
 }
 
-// AwaitsReset reports whether a voter, which may be this node, has said for signingGrace that it
-// signs nothing more in its view. A reset that is under way normally ends sooner.
+// AwaitsReset reports whether a voter, which may be this node, is sidelined in a view that the leader
+// can end by resigning.
 func (m *Machine) AwaitsReset(voter int) bool {
+	return m.sidelined(voter) && m.modern() && m.voters.F() > 0
+}
+
+// sidelined reports whether a voter has been done with its view for signingGrace, with no reset under way.
+func (m *Machine) sidelined(voter int) bool {
 	return m.doneWithView(voter) && m.now-max(m.peers[voter].willingAt, m.enteredAt) > signingGrace
 }
 
 // doneWithView reports whether a voter will sign again only in a later view. A status shows a
 // promise, but not that its sender has left the view.
 func (m *Machine) doneWithView(voter int) bool {
+	generation := m.View().Generation
 	switch {
 	case m.signer.EpochClosed():
 		return false
 	case voter == m.self:
-		return m.resets() && (m.Promised() > m.View().Generation || m.signer.Left())
+		return m.signer.HasKey() && (m.Promised() > generation || m.signer.Left())
 	}
-	s := m.heard(voter)
-	return s != nil && s.Promised > s.View.Generation
+	s := m.peers[voter].status
+	return s != nil && !s.Mute && s.Promised > max(s.View.Generation, generation)
 }
 
-// noteWilling records which voters may still sign in their views.
+// noteWilling records which voters may sign in this view, or will in the one that a quorum has promised.
 func (m *Machine) noteWilling() {
+	underWay := kthHighest(m.tally().promises, m.voters.Q()) > m.View().Generation
 	for i := range m.peers {
-		if !m.doneWithView(i) {
+		if underWay || !m.doneWithView(i) {
 			m.peers[i].willingAt = m.now
 		}
 	}

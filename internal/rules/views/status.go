@@ -15,7 +15,7 @@ type peer struct {
 	missed   int           // checkpoints since its last new statement
 	missedAt time.Duration // of the first of them
 
-	willingAt time.Duration // when it was last not known to be done with its view
+	willingAt time.Duration // see noteWilling
 }
 
 // interval is the time between two statuses.

@@ -29,7 +29,8 @@ func (s *Service) Signing() (notSigning []string, waited time.Duration) {
 	return s.notSigning, waited
 }
 
-// AwaitingReset lists the voters that sign no checkpoints until the next reset. The caller must not change the list.
+// AwaitingReset lists the voters that sign no checkpoints until a reset, which the leader can cause by resigning.
+// The caller must not change the list.
 func (s *Service) AwaitingReset() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

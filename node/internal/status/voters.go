@@ -53,8 +53,8 @@ func (mon *Monitor) voterProblems() (out []api.Problem) {
 		case a.Answers && a.Says.DiskFree != nil && store.RoomOf(*a.Says.DiskFree) == store.Full:
 			add(store.CodeDiskFull, "has a full disk", "ask its operator to free some space")
 		case slices.Contains(awaitingReset, m.Node):
-			add(health.CodeNotSigning, "signs no checkpoints until the next reset",
-				"have the leader's operator run `deliberd peers resign` (`deliberd help recovery#signing-again`)")
+			add(health.CodeNotSigning, "signs no checkpoints until a reset",
+				"have the leader's operator run `deliberd peers resign` once; if the problem stays, see `deliberd help recovery#signing-again`")
 		case slices.Contains(notSigning, m.Node):
 			add(health.CodeNotSigning, "signs no checkpoints",
 				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` "+

@@ -11,19 +11,20 @@ import (
 	"github.com/deliberd/deliberd/p2p"
 )
 
-// reportAlone makes a voter promise the next generation, by telling it alone that two others have promised it.
+// reportAlone makes a voter promise the next generation, by telling it alone that two others ask for a reset.
 func (l *lab) reportAlone(victim int, others ...int) {
 	l.Helper()
 	n := l.Node(victim)
 	st := l.status(n)
-	promise := views.Message{Status: &views.Status{View: attest.View{Epoch: st.Epoch, Generation: st.Generation}, Promised: st.Generation + 1}}
+	view := attest.View{Epoch: st.Epoch, Generation: st.Generation}
+	stop := views.Message{Status: &views.Status{View: view, Promised: view.Generation, Stop: view.Generation + 1, Ground: views.Stall}}
 	liars := []*liar{l.impersonate(others[0]), l.impersonate(others[1])}
 	for _, bad := range liars {
 		l.must(bad.host.SetAddrs(n.ID(), n.Addrs()))
 	}
 	l.await("the voter's report", func() bool {
 		for _, bad := range liars {
-			l.must(bad.host.Send(n.ID(), p2p.BFT, promise.Encode()))
+			l.must(bad.host.Send(n.ID(), p2p.BFT, stop.Encode()))
 		}
 		return slices.ContainsFunc(l.status(n).Problems, func(p api.Problem) bool { return p.Code == "not_signing" && p.Node == n.ID() })
 	})

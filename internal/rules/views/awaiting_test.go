@@ -160,3 +160,51 @@ func TestALeaderThatResignsDuringAResetDoesNotChangeItsGround(t *testing.T) {
 		t.Errorf("the leader gives the ground %v", got)
 	}
 }
+
+func TestAVoterThatEntersItsEpochAgainDuringAResetIsNotReportedAtOnce(t *testing.T) {
+	c := newFixedAfter(t, 1)
+	p := c.members[0]
+	p.signer.Promise(2)
+	c.run(time.Second)
+	p.Enter(p.epoch)
+	c.wantAwaitingReset("")
+}
+
+func TestAVoterThatMissesAResetDoesNotReportThoseInTheNextView(t *testing.T) {
+	c := newFixedAfter(t, 1)
+	c.drops = func(from, to int, m Message) bool { return to == 3 && (from != 0 || m.Status == nil) }
+	c.resignLeader()
+	c.run(2 * signingGrace)
+	if late, next := c.members[3].View(), c.members[0].View(); late.Generation != 1 || next.Generation != 2 {
+		t.Fatalf("voter 3 is in %s, and voter 0 in %s", late, next)
+	}
+	c.wantAwaitingReset("")
+}
+
+func TestOneByzantineVoterCannotKeepALeaderThatHasReportedAloneFromResigning(t *testing.T) {
+	c := newFixedAfter(t, 0)
+	c.drops = func(from, to int, m Message) bool {
+		if from == 3 && to == 0 && m.Status != nil {
+			m.Status.Promised = 1
+		}
+		return false
+	}
+	c.members[0].signer.Promise(1)
+	c.run(2 * signingGrace)
+	c.resignLeader()
+	c.wantResets(Resigned)
+}
+
+func TestNoVoterAwaitsAResetOnceTheEpochHasClosed(t *testing.T) {
+	c := newFixedAfter(t, 1)
+	c.members[0].signer.Promise(2)
+	c.run(2 * signingGrace)
+	for _, p := range c.members {
+		p.log = append(p.log, opening.Root)
+		last := p.Last(1)
+		last.Last = true
+		p.Applied(last)
+	}
+	c.run(time.Second)
+	c.wantAwaitingReset("")
+}

@@ -2,6 +2,7 @@ package views
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 )
@@ -207,4 +208,31 @@ func TestNoVoterAwaitsAResetOnceTheEpochHasClosed(t *testing.T) {
 	}
 	c.run(time.Second)
 	c.wantAwaitingReset("")
+}
+
+func TestAVoterThatHasReportedAloneDoesNotBlameALeaderThatResignsLater(t *testing.T) {
+	for generation, role := range []string{"leader", "follower"} {
+		t.Run(role, func(t *testing.T) {
+			c := newFixedAfter(t, generation)
+			c.members[0].signer.Promise(uint64(generation + 1))
+			c.members[0].cause = Stall
+			c.run(2 * signingGrace)
+			c.resignLeader()
+			c.wantResets(slices.Repeat([]Ground{Resigned}, generation+1)...)
+		})
+	}
+}
+
+func TestAResetThatLosesItsQuorumSidelinesNobodyAndKeepsItsGround(t *testing.T) {
+	c := newFixedAfter(t, 0)
+	c.drops = func(from, to int, _ Message) bool { return from/2 != to/2 }
+	for _, p := range c.members[:4] {
+		p.signer.Promise(1)
+		p.cause = Stall
+	}
+	c.run(2 * signingGrace)
+	c.wantAwaitingReset("")
+	c.drops = nil
+	c.run(patience)
+	c.wantResets(Stall)
 }

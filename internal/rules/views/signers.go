@@ -10,6 +10,7 @@ import (
 
 // A voter counts as not signing once it has signed nothing for signingGrace, while at least
 // missedLimit checkpoints were made. One is too few: its statement may have been lost.
+// After signingGrace a voter also takes the reset that it has reported for as abandoned.
 const (
 	signingGrace = 10 * time.Second
 	missedLimit  = 2
@@ -38,9 +39,10 @@ func (m *Machine) AwaitsReset(voter int) bool {
 	return m.sidelined(voter) && m.modern() && m.voters.F() > 0
 }
 
-// sidelined reports whether a voter has been done with its view for signingGrace, with no reset under way.
+// sidelined reports whether a voter has been done with its view for signingGrace, while the others have
+// continued in it. An observer may ask this of itself, and never is, because it has no key.
 func (m *Machine) sidelined(voter int) bool {
-	return m.doneWithView(voter) && m.now-max(m.peers[voter].willingAt, m.enteredAt) > signingGrace
+	return m.doneWithView(voter) && m.now-max(m.peers[voter].includedAt, m.enteredAt) > signingGrace
 }
 
 // doneWithView reports whether a voter will sign again only in a later view. A status shows a
@@ -57,13 +59,18 @@ func (m *Machine) doneWithView(voter int) bool {
 	return s != nil && !s.Mute && s.Promised > max(s.View.Generation, generation)
 }
 
-// noteWilling records which voters may sign in this view, or will in the one that a quorum has promised.
-func (m *Machine) noteWilling() {
-	underWay := kthHighest(m.tally().promises, m.voters.Q()) > m.View().Generation
+// watchSidelined times the voters that are done with a view in which the others continue. Without a
+// quorum, this node cannot tell whether they do.
+func (m *Machine) watchSidelined() {
+	t, q := m.tally(), m.voters.Q()
+	continues := t.heard >= q && kthHighest(t.promises, q) <= m.View().Generation
 	for i := range m.peers {
-		if underWay || !m.doneWithView(i) {
-			m.peers[i].willingAt = m.now
+		if !continues || !m.doneWithView(i) {
+			m.peers[i].includedAt = m.now
 		}
+	}
+	if m.sidelined(m.self) { // the next reset will have its own ground
+		m.cause = NoGround
 	}
 }
 

@@ -15,7 +15,7 @@ type peer struct {
 	missed   int           // checkpoints since its last new statement
 	missedAt time.Duration // of the first of them
 
-	willingAt time.Duration // see noteWilling
+	includedAt time.Duration // see watchSidelined
 }
 
 // interval is the time between two statuses.
@@ -86,7 +86,7 @@ func (m *Machine) pulse() {
 		return
 	}
 	m.statusAt = m.now + m.interval()
-	m.noteWilling()
+	m.watchSidelined()
 	m.announce()
 	m.signer.Repeat()
 }

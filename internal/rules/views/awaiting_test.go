@@ -171,14 +171,15 @@ func TestAVoterThatEntersItsEpochAgainDuringAResetIsNotReportedAtOnce(t *testing
 	c.wantAwaitingReset("")
 }
 
-func TestAVoterThatMissesAResetDoesNotReportThoseInTheNextView(t *testing.T) {
+func TestAVoterThatIsInALaterViewAwaitsNoReset(t *testing.T) {
 	c := newFixedAfter(t, 1)
-	c.drops = func(from, to int, m Message) bool { return to == 3 && (from != 0 || m.Status == nil) }
-	c.resignLeader()
-	c.run(2 * signingGrace)
-	if late, next := c.members[3].View(), c.members[0].View(); late.Generation != 1 || next.Generation != 2 {
-		t.Fatalf("voter 3 is in %s, and voter 0 in %s", late, next)
+	c.drops = func(from, to int, m Message) bool {
+		if from == 0 && to == 3 && m.Status != nil {
+			m.Status.View.Generation, m.Status.Promised = 2, 2
+		}
+		return false
 	}
+	c.run(2 * signingGrace)
 	c.wantAwaitingReset("")
 }
 

@@ -22,7 +22,7 @@ type Status struct {
 	View     attest.View
 	Promised uint64 // generation
 	Stop     uint64 // the generation that it asks for; 0: none
-	Ground   Ground // of Stop, or of Promised while that has not started
+	Ground   Ground // of Stop, or of Promised while that reset is under way
 	Attested uint64 // size
 	Leader   uint16 // the place of the last one known in View, plus 1; 0: none
 	Busy     bool   // only release 0.4.0 and earlier ones read it

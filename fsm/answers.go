@@ -93,7 +93,7 @@ type AnswerProof struct {
 }
 
 // ProveAnswer finds the proof of an action's first answer and the entry that
-// holds it. It refuses with not_found when the answer is not kept (any more).
+// holds it. It refuses with not_found when the action has not run, or its answer is no longer kept.
 func ProveAnswer(tx machine.Tx, actor, id string) (p AnswerProof, seq uint64, err error) {
 	return new(answerTrees).prove(tx, actor, id, nil)
 }
@@ -112,8 +112,12 @@ func (f *FSM) ProveResult(tx machine.Tx, actor, id string, result json.RawMessag
 
 func (c *answerTrees) prove(tx machine.Tx, actor, id string, result json.RawMessage) (p AnswerProof, seq uint64, err error) {
 	raw, err := tx.Get(idKey(id, actor))
-	if err != nil || raw == nil {
-		return p, 0, orGone(err, id)
+	if err != nil {
+		return p, 0, err
+	}
+	if raw == nil {
+		return p, 0, machine.Refuse(machine.CodeNotFound, "check the action's effect, or ask as the principal that sent it",
+			"this node has no answer to action %s of %s: it has not run yet, or its answer has expired", id, actor)
 	}
 	var k struct { // of a [Kept]
 		Code string `json:"code"`

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/rules/archive"
@@ -51,5 +52,14 @@ func TestAnErasedResultIsProvenOnlyToThoseWhoHaveIt(t *testing.T) {
 				t.Errorf("the proof is %+v in entry %d", p, seq)
 			}
 		})
+	}
+}
+
+// After a timeout, users ask for this proof to learn whether their action has run.
+func TestAMissingAnswerDoesNotImplyThatTheActionHasRun(t *testing.T) {
+	_, _, err := ProveAnswer(machinetest.Mem{}, "ada", "id")
+	refusal, refused := machine.IsRefusal(err)
+	if !refused || refusal.Code != machine.CodeNotFound || !strings.Contains(refusal.Message, "has not run") {
+		t.Errorf("got %v, want not_found with the advice that the action may not have run", err)
 	}
 }

@@ -101,7 +101,7 @@ func (s *Service) headOf(tx machine.Tx, note string, attested uint64) (attest.He
 }
 
 // AnsweredAt is how many leaves the log had after the entry that first answered
-// an action. It refuses with not_found when the answer is not kept any more.
+// an action. It refuses with not_found when the action has not run, or its answer is no longer kept.
 func (s *Service) AnsweredAt(actor, id string) (size uint64, err error) {
 	err = s.cfg.Store.View(func(tx machine.Tx) error {
 		_, seq, err := s.cfg.FSM.ProveAnswer(tx, actor, id)
@@ -116,7 +116,7 @@ func (s *Service) AnsweredAt(actor, id string) (size uint64, err error) {
 }
 
 // ProveAnswer proves what an action was answered. It refuses with not_found when
-// the answer is not kept any more, and as [Service.Prove].
+// the action has not run or its answer is no longer kept, and as [Service.Prove].
 func (s *Service) ProveAnswer(actor, id, note string) (*proof.Proof, error) {
 	return s.proveAnswer(actor, id, nil, note)
 }

@@ -136,6 +136,9 @@ func TestOnceNoVoterHasRoomWritesAreRefusedAsDiskFullUntilThereIs(t *testing.T) 
 	for _, x := range c.nodes { // the leader and those that forward to it
 		eventually(t, "a refusal", func() bool {
 			r, ok := machine.IsRefusal(write(x, "meanwhile"))
+			if ok && r.Code == CodeUnavailable { // an attempt was cut short by a restart above, or by a change of leader
+				return false
+			}
 			if ok && (r.Code != CodeDiskFull || r.Fix == "") {
 				t.Fatalf("node %d refuses with %+v", x.i, r)
 			}

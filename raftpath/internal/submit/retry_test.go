@@ -7,7 +7,11 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
+	"github.com/deliberd/deliberd/raftpath/internal/reserve"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
+	"github.com/deliberd/deliberd/store"
 )
 
 // These tests check that an unknown outcome is never taken for a refusal.
@@ -35,6 +39,31 @@ func TestWhatAFailedAttemptSaysOfTheAction(t *testing.T) {
 	} {
 		if again, maybe := retry(c.err); again != c.again || maybe != c.maybe {
 			t.Errorf("%v: try again %v, may be ordered %v", c.err, again, maybe)
+		}
+	}
+}
+
+func TestAFullDiskDoesNotHideAnEarlierAttemptWithAnUnknownOutcome(t *testing.T) {
+	disk, err := store.Open(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer disk.Close()
+	runner := tasks.NewRunner(func(error) {})
+	defer runner.Stop()
+	for want, first := range map[string]error{
+		wire.CodeUnavailable: errors.New("the connection broke"),
+		store.CodeDiskFull:   wire.NotLeader(""),
+	} {
+		attempts := []error{first, store.DiskFull(0)}
+		s := Submitter{Store: disk, Tasks: runner, Reserve: &reserve.Reserve{}}
+		s.OfferHere = func(offer *propose.Pending) error {
+			offer.Done <- wire.Result{Err: attempts[0]}
+			attempts = attempts[1:]
+			return nil
+		}
+		if _, _, err := s.SubmitFrom(t.Context(), Sender{}, []byte("action")); wire.CodeOf(err) != want {
+			t.Errorf("after %q and a full disk: got %v, want %s", first, err, want)
 		}
 	}
 }

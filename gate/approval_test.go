@@ -184,7 +184,9 @@ func TestACallRunsOnlyIfEnoughPermittedPrincipalsSignedYesForItsHash(t *testing.
 		}
 		ran, stood := map[int]int{}, 0
 		later := rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 0))
-		for n := range cases {
+		covered := func() bool { return ran[0] > 0 && ran[1] > 0 && ran[2] > 0 && (version < 3 || stood > 0) }
+		// With some seeds, the short form's cases have no approval of some kind, so more are drawn.
+		for n := 0; n < cases || !covered() && n < 10*cases; n++ {
 			grants, needed, protocol := "", 1+rng.IntN(4), n%3
 			for _, who := range people {
 				grants += who + ":" + pick("0", "0.0", "1", "1", "1", "0.5") + " "
@@ -247,7 +249,7 @@ func TestACallRunsOnlyIfEnoughPermittedPrincipalsSignedYesForItsHash(t *testing.
 				t.Fatalf("%v\ngrants %s\nrule %s\nsteps %s", err, grants, rule, script)
 			}
 		}
-		if t.Log("calls that ran, by protocol: ", ran, "; standing approvals: ", stood); ran[0] == 0 || ran[1] == 0 || ran[2] == 0 || version >= 3 && stood == 0 {
+		if t.Log("calls that ran, by protocol: ", ran, "; standing approvals: ", stood); !covered() {
 			t.Errorf("some protocol has never approved, or no approval has stood: %v, %d", ran, stood)
 		}
 	})

@@ -117,7 +117,7 @@ func (c *answerTrees) prove(tx machine.Tx, actor, id string, result json.RawMess
 	}
 	if raw == nil {
 		return p, 0, machine.Refuse(machine.CodeNotFound, "check the action's effect, or ask as the principal that sent it",
-			"this node has no answer to action %s of %s: it has not run here yet, or its answer has expired", id, actor)
+			"this node has no answer to action %s of %s: it has not run here, or its answer has expired", id, actor)
 	}
 	var k struct { // of a [Kept]
 		Code string `json:"code"`

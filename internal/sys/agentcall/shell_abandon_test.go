@@ -39,8 +39,7 @@ func TestTheStatesOfAnAbandonedLineAreThoseOfTheShellItself(t *testing.T) {
 	expectParts(t, map[string]string{
 		"x=1; y=$((1/0)); a <<E; x=2\nE\nb $x": "a; ?b '$x'",
 		"x=1; y=$((1/0)); a <<E\nE\nx=2\nb $x": "a; b 2",
-		"x=1; x=2 y=$((1/0)) a; x=2\nb $x":     "?x=2 y=$((1/0)) a; ?b '$x'",
-		"A=1 B=$((1/0)) a\nb":                  "?A=1 B=$((1/0)) a; b",
+		"x=1; x=2 y=$((1/0)) a; x=2\nb $x":     "?x=2 y=$((1/0)) a; ?x=2 b '$x'",
 		"x=1; y=$((x=2)) a; b $x":              "?y=$((x=2)) a; ?y=$((x=2)) b '$x'",
 		"x=1; y=$((1/0)); x=2; # c \\\nb $x":   "?b '$x'",
 		"eval a; cd sub || exit\nb":            "+eval a; >a; cd sub; exit; b @W/sub",
@@ -48,6 +47,43 @@ func TestTheStatesOfAnAbandonedLineAreThoseOfTheShellItself(t *testing.T) {
 		"eval 'a; x=1\nb $x'":                  "+eval 'a; x=1\nb $x'; >a; >b 1",
 		"{ cd sub; y=$((1/0)); } &\nb":         "cd sub; b",
 		"{ cd sub; y=$((1/0)); } | a\nb":       "cd sub; |a; b",
+	})
+}
+
+// halfAssigning are lines at which bash stops between a command's assignments and its start.
+var halfAssigning = []string{
+	"x=b y=$((1/0)) ok t0_", "STEER=b y=$((1/0)) ok t0_", "x=b z=c y=${x:08} ok t0_", "x=b y=${!none} ok t0_",
+	"f() { STEER=b y=$((1/0)) ok t0_; }; f", "x=b y=$((08)) cd sub", "x=b : <<<$((1/0))", "STEER=b : <$((1/0))",
+	"f() { :; }; STEER=b f <${x:08}", "x=b 2<$((1/0)); x=a", ": $((x=2)) <$((1/0)); x=a",
+}
+
+func TestAssignmentsOfACommandThatBashAbandonsAreNotForgotten(t *testing.T) {
+	s := newScratch(t)
+	s.install(t)
+	for _, first := range halfAssigning {
+		text := "x=a; " + first + "\nok t2_ $x &"
+		commands, _ := s.run(t, []string{"bash"}, text)
+		if len(commands) == 0 {
+			t.Errorf("bash does not continue after %q", first)
+		}
+		if parts := shellParts(text, s.work); !parts[len(parts)-1].Opaque {
+			t.Errorf("%q runs %q, and its parts are %s", text, commands, summary(parts, s.work))
+		}
+	}
+}
+
+func TestAnErrorBeforeAnyAssignmentLeavesTheNextLineFollowed(t *testing.T) {
+	expectParts(t, map[string]string{
+		"x=1; y=$((1/0)) z=2 a\nb $x":       "?y=$((1/0)) z=2 a; b 1",
+		"x=1; x=2 y=$((4/2)) a\nb $x":       "?x=2 y=$((4/2)) a; b 1",
+		"x=1; x=2 a $((1/0))\nb $x":         "?x=2 a '$((1/0))'; b 1",
+		"x=1; a <<<$((1/0))\nb $x":          "|a <<$((1/0))\n; b 1",
+		"x=1; { y=2; } <<<$((1/0))\nb $x":   "b 1",
+		"x=1; y=$((1/0)); x=2 z=3 a\nb $x":  "x=2 z=3 a; b 1",
+		"x=1; y=$((1/0)); x=2 a 2>&1\nb $x": "x=2 a; b 1",
+		"x=1; x=2 y=$((1/0)) a &\nb $x":     "?x=2 y=$((1/0)) a; b 1",
+		"x=1; x=2 y=$(: $((1/0))) a\nb $x":  "?x=2 : '$((1/0))'; ?x=2 y=$(: $((1/0))) a; b 1",
+		"x=1; x=2 y=$((1/0)) a; b $x":       "?x=2 y=$((1/0)) a; b 1",
 	})
 }
 

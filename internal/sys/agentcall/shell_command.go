@@ -64,8 +64,8 @@ func (l *line) expanded(n *syntax.CallExpr, words []value, at frame, s state) ou
 		words[0].is = max(words[0].is, produced)
 	}
 	at.pathsFrom, at.message = l.plain[n], false
-	abandoned := len(l.abandoned)
 	name, inner := words[0].text, l.prefixed(n.Assigns, words[0].text, at, s)
+	abandoned := len(l.abandoned)
 	var out outcome
 	if f := s.functions[name]; f != nil && words[0].is == exact {
 		out = either(l.invoke(f, words, at, inner))

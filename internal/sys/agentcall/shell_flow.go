@@ -27,6 +27,9 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 	}
 	first, abandoned := len(l.parts), len(l.abandoned)
 	at, s = l.redirections(n, at, s)
+	if len(l.abandoned) > abandoned && mayAssignFirst(n.Cmd) {
+		l.halfAssigned(abandoned)
+	}
 	out := l.compound(n.Cmd, at.receiving(l.parts[first:]), s)
 	if _, simple := n.Cmd.(*syntax.CallExpr); simple {
 		l.rememberWritten(l.parts[first:], at)

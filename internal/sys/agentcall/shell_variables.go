@@ -146,9 +146,12 @@ func (l *line) assignments(all []*syntax.Assign, at frame, s state) state {
 
 // prefixed is the state of a command that has assignments before it.
 func (l *line) prefixed(all []*syntax.Assign, command string, at frame, s state) state {
-	for _, a := range all {
-		before := s.variables
+	for i, a := range all {
+		before, abandoned := s.variables, len(l.abandoned)
 		s = l.prepare(a, at, s)
+		if i > 0 {
+			l.halfAssigned(abandoned)
+		}
 		s.unsure = s.unsure || !maps.Equal(before, s.variables) // bash keeps what the expansion assigns, and zsh may not
 		if a.Name.Value == "IFS" && command == "read" {
 			continue

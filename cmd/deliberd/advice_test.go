@@ -125,6 +125,11 @@ func TestProofFilesAreCheckedBeforeAskingAndEarlierOnesAreNamed(t *testing.T) {
 	s.says(cli.ExitUsage, recipe, verify+"./release.sh")
 	s.says(cli.ExitRefused, recipe, verify+"{}")
 	s.says(cli.ExitRefused, "`deliberd proof get --decision "+round+"`", "proof get --as bot "+round)
+	bare := strings.TrimPrefix(round, "bot/")
+	s.says(cli.ExitRefused, "`--decision AUTHOR/"+bare+"`", "proof get --as bot --decision "+bare)
+	if errs := s.says(cli.ExitRefused, "(not_found)", "proof get --as bot --decision bot/none"); strings.Contains(errs, "AUTHOR") {
+		t.Error(errs)
+	}
 
 	const backup = "backup --admin-token-file lab/admin.token "
 	s.says(0, string(filepath.Separator)+"create\n", backup+"create")

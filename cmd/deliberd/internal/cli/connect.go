@@ -141,7 +141,7 @@ func (a *App) Ask(cmd *cobra.Command, query string, params any, out any, text fu
 func OrStale(err error, options []client.ReadOption) error {
 	var e *client.Error
 	if errors.As(err, &e) && (e.Code == api.CodeNoLeader || e.Code == api.CodeTimeout) && len(options) == 0 {
-		e.Fix += "; or add --stale to read what this node knows"
+		e.Fix += "; if you only want to read, add --stale to see what this node knows"
 	}
 	return err
 }

@@ -102,7 +102,8 @@ func withLookUp(fix string, err error) string {
 	if !unknown || strings.Contains(fix, command) {
 		return fix
 	}
-	return clauses.Add(fix, command+" at a node that you trust shows whether this action has run")
+	return clauses.Add(fix, command+" at a node that you trust prints a proof of the cluster's answer, "+
+		"and `deliberd proof verify` shows whether that answer is a refusal; an action without an answer may still run")
 }
 
 // Describe puts any error into the one form in which errors are shown.

@@ -70,7 +70,11 @@ a path to a checkpoint of the current voters.`,
 			}
 			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 				if decision != "" {
-					if err := findEnd(ctx, c, decision, &want); err != nil {
+					err := findEnd(ctx, c, decision, &want)
+					if client.CodeOf(err) == machine.CodeNotFound && !strings.Contains(decision, "/") {
+						return cli.Advise(err, "check the ID; an Agora round is named with its author, as in `--decision %s`",
+							agentcall.Quote("AUTHOR/"+decision))
+					} else if err != nil {
 						return err
 					}
 				}

@@ -80,21 +80,6 @@ func (l *line) halfAssigned(first int) {
 	l.unwind(first, func(s state) state { return s.forgetful().confused() })
 }
 
-// mayAssignFirst reports whether bash may assign variables for a command before it expands the redirections.
-func mayAssignFirst(command syntax.Command) bool {
-	call, simple := command.(*syntax.CallExpr)
-	if !simple {
-		return false
-	}
-	assigns := len(call.Assigns) > 0
-	syntax.Walk(call, func(node syntax.Node) bool {
-		_, computes := node.(*syntax.ArithmExp)
-		assigns = assigns || computes
-		return !assigns
-	})
-	return assigns
-}
-
 // contain drops the states from the first on, because their errors abandon nothing around them, as in another process.
 func (l *line) contain(first int) { l.abandoned = l.abandoned[:first] }
 

@@ -55,6 +55,7 @@ var halfAssigning = []string{
 	"x=b y=$((1/0)) ok t0_", "STEER=b y=$((1/0)) ok t0_", "x=b z=c y=${x:08} ok t0_", "x=b y=${!none} ok t0_",
 	"f() { STEER=b y=$((1/0)) ok t0_; }; f", "x=b y=$((08)) cd sub", "x=b : <<<$((1/0))", "STEER=b : <$((1/0))",
 	"f() { :; }; STEER=b f <${x:08}", "x=b 2<$((1/0)); x=a", ": $((x=2)) <$((1/0)); x=a",
+	": $((n=2)) <${x:08}; n=1; x=a",
 }
 
 func TestAssignmentsOfACommandThatBashAbandonsAreNotForgotten(t *testing.T) {

@@ -44,8 +44,7 @@ func onlyNumbers(x syntax.ArithmExpr, s state, assigned *[]string) bool {
 	case *syntax.UnaryArithm:
 		return onlyNumbers(n.X, s, assigned) && (n.Op != syntax.Inc && n.Op != syntax.Dec || target(n.X))
 	case *syntax.BinaryArithm:
-		op := n.Op.String()
-		if strings.HasSuffix(op, "=") && !listed("== != <= >=", op) && !target(n.X) {
+		if isAssignment(n.Op) && !target(n.X) {
 			return false
 		}
 		return (n.Op == syntax.Assgn || onlyNumbers(n.X, s, assigned)) && onlyNumbers(n.Y, s, assigned)
@@ -53,6 +52,10 @@ func onlyNumbers(x syntax.ArithmExpr, s state, assigned *[]string) bool {
 		return arithmeticValue(n, s).numeric()
 	}
 	return false
+}
+
+func isAssignment(op syntax.BinAritOperator) bool {
+	return strings.HasSuffix(op.String(), "=") && !listed("== != <= >=", op.String())
 }
 
 // arithmeticValue is the value of a word in an expression.

@@ -26,10 +26,7 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 		return either(l.backgroundList(*list, at, s))
 	}
 	first, abandoned := len(l.parts), len(l.abandoned)
-	at, s = l.redirections(n, at, s)
-	if len(l.abandoned) > abandoned && mayAssignFirst(n.Cmd) {
-		l.halfAssigned(abandoned)
-	}
+	at, s = l.redirected(n, at, s)
 	out := l.compound(n.Cmd, at.receiving(l.parts[first:]), s)
 	if _, simple := n.Cmd.(*syntax.CallExpr); simple {
 		l.rememberWritten(l.parts[first:], at)

@@ -170,7 +170,7 @@ func (g *generator) flowStatement(depth int) string {
 			"x=b y=$((1/0)) "+g.tagged("ok"), "y=$((x=1)) "+g.tagged("ok"), ": $((1+$!))", ": $((2**-1))", "y=$((4/2))", ": ${x:0:1}",
 			"n=$((0-1)); "+g.pick(": $((n-$n))", ": $(($n-$n))", ": $((n - -$n))", "((x=1-$n))", ": $((1/(n+1)))", ": $((1+${n[1]}))"),
 			"n=$((0)); "+g.pick("n+=8", "n=${n}8", `n=$n"8"`, "n=$n$((8))")+"; : $((n))",
-			": $((1/(2*2-4)))", `y="a b"`, "y=~none", g.pick(halfAssigning...), g.pick(halfAssigning...))
+			": $((1/(2*2-4)))", `y="a b"`, "y=~none", g.pick(halfAssigning...), g.pick(halfAssigning...), g.pick(reordering...))
 	case 9:
 		return "{ " + list() + "\n}"
 	case 10:

@@ -93,8 +93,10 @@ func TestCommandsVerifyWhatANodeSaysOfAWrite(t *testing.T) {
 		t.Fatalf("no command settles the outcome: %s", errs)
 	}
 	s.ok(strings.Fields(command[1])...)
-	if !strings.Contains(errs, "`deliberd proof verify`") || !strings.Contains(errs, "may still run") {
-		t.Errorf("the advice does not say how to read the proof, or that its absence settles nothing: %s", errs)
+	for _, needed := range []string{"run as ada", "`deliberd proof verify`", "may still run"} {
+		if !strings.Contains(errs, needed) {
+			t.Errorf("the advice lacks %q: %s", needed, errs)
+		}
 	}
 
 	if errs := expect(cli.ExitRefused, "error: ", propose("honest", urls...)); strings.Contains(errs, "proof get") {

@@ -612,6 +612,15 @@ func TestReadsGoOnWithoutALeaderWhereTheirAdviceSays(t *testing.T) {
 			t.Errorf("%s --stale: %s", read, text)
 		}
 	}
+	for command, helps := range map[string]bool{
+		"inbox": true, "inbox --follow": true, "acp get 01AB": true,
+		"approve ada/pay --yes": false, "approve 01AB": false, "reject 01AB --yes": false, "agora vote 01AB yes": false,
+	} {
+		_, _, advice := s.run(append(strings.Fields(command), "--timeout", "500ms")...)
+		if !strings.Contains(advice, "leader") || strings.Contains(advice, "--stale") != helps {
+			t.Errorf("%s: %s", command, advice)
+		}
+	}
 }
 
 func TestTheInboxListsWhatIsAsked(t *testing.T) {

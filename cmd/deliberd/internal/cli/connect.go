@@ -124,7 +124,7 @@ func (a *App) Ask(cmd *cobra.Command, query string, params any, out any, text fu
 	return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 		var raw json.RawMessage
 		if err := c.Query(ctx, query, params, &raw, options...); err != nil {
-			return OrStale(err, options)
+			return OrStale(cmd, err)
 		}
 		if a.JSON {
 			return a.Show(raw, nil)
@@ -137,11 +137,17 @@ func (a *App) Ask(cmd *cobra.Command, query string, params any, out any, text fu
 	})
 }
 
-// OrStale adds to the advice of a failed read what helps without a leader.
-func OrStale(err error, options []client.ReadOption) error {
+// OrStale adds to the advice of a failed read what helps without a leader. It adds nothing if the command lacks
+// --stale, or would go on to send an answer as `approve ID` does, because that needs a leader anyway.
+func OrStale(cmd *cobra.Command, err error) error {
+	flags := cmd.Flags()
+	sends := flags.Lookup("dry-run") != nil && flags.NArg() > 0
+	if flags.Lookup("stale") == nil || len(Stale(cmd)) > 0 || sends {
+		return err
+	}
 	var e *client.Error
-	if errors.As(err, &e) && (e.Code == api.CodeNoLeader || e.Code == api.CodeTimeout) && len(options) == 0 {
-		e.Fix += "; if you only want to read, add --stale to see what this node knows"
+	if errors.As(err, &e) && (e.Code == api.CodeNoLeader || e.Code == api.CodeTimeout) {
+		e.Fix += "; or add --stale to read what this node knows"
 	}
 	return err
 }

@@ -102,7 +102,7 @@ func withLookUp(fix string, err error) string {
 	if !unknown || strings.Contains(fix, command) {
 		return fix
 	}
-	return clauses.Add(fix, command+" at a node that you trust prints a proof of the cluster's answer, "+
+	return clauses.Add(fix, command+", run as "+action.Actor+" at a node that you trust, prints a proof of the cluster's answer, "+
 		"and `deliberd proof verify` shows whether that answer is a refusal; an action without an answer may still run")
 }
 

@@ -80,7 +80,7 @@ func (a *app) withPreview(cmd *cobra.Command, step stepFunc, outline func(given 
 		}
 		switch code := client.CodeOf(err); {
 		case dry && err != nil, p.Change != "" && (code == api.CodeNoLeader || code == api.CodeTimeout):
-			return cli.OrStale(err, options)
+			return err
 		case dry:
 			return a.Show(e, func(w io.Writer) {
 				fmt.Fprint(w, named)

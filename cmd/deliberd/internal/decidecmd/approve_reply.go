@@ -73,12 +73,12 @@ func (p *reply) run(cmd *cobra.Command, id string) (err error) {
 	asking := p.app.Attended() && !p.yes
 	r, chosen, err := p.prepare(ctx, finder{c, cli.Stale(cmd)}, id, asking)
 	if err != nil && !p.approves && !p.dryRun && p.call == "" && (asking || p.yes) {
-		return cli.OrStale(p.app.orRetract(cmd, id, err), cli.Stale(cmd))
+		return p.app.orRetract(cmd, id, err)
 	} else if err != nil {
 		if !p.approves {
 			err = p.app.adviseRetraction(ctx, c, id, err)
 		}
-		return cli.OrStale(err, cli.Stale(cmd))
+		return err
 	}
 	preview := previewedReply{r.Subject, r.Kind, chosen.label, r.action, r.seen.flag(), r.answers}
 	if p.dryRun {

@@ -42,7 +42,7 @@ func targetOf(l cli.IDLookup, anyID cli.IDKind) (named target, err error) {
 	}
 	err = l.Call(l.Cmd, func(ctx context.Context, c *client.Client) error {
 		named, err = finder{c, cli.Stale(l.Cmd)}.changeOrRequest(ctx, l, anyID)
-		return cli.OrStale(err, cli.Stale(l.Cmd))
+		return err
 	})
 	return named, err
 }

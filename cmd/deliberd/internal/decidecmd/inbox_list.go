@@ -44,13 +44,13 @@ keeps running and prints the inbox whenever it changes.`,
 			}
 			options := cli.Stale(cmd)
 			if follow {
-				return a.followInbox(cmd.Context(), c, options)
+				return cli.OrStale(cmd, a.followInbox(cmd.Context(), c, options))
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout+wait)
 			defer cancel()
 			asks, version, err := c.Inbox(ctx, wait, "", options...)
 			if err != nil {
-				return cli.OrStale(err, options)
+				return cli.OrStale(cmd, err)
 			}
 			return a.showInbox(asks, version)
 		},
@@ -68,7 +68,7 @@ func (a *app) followInbox(ctx context.Context, c *client.Client, options []clien
 		case ctx.Err() != nil:
 			return nil // interrupted, as wanted
 		case err != nil:
-			return cli.OrStale(err, options)
+			return err
 		case now == version:
 			continue
 		}

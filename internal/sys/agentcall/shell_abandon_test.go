@@ -73,6 +73,13 @@ func TestAssignmentsOfACommandThatBashAbandonsAreNotForgotten(t *testing.T) {
 	}
 }
 
+// A loop assigns to the temporary environment that bash has kept, and so exports its variable.
+func TestAKeptTemporaryEnvironmentChangesLaterAssignments(t *testing.T) {
+	expectParts(t, map[string]string{
+		"CI=1 y=$((1/0)) a\nfor CI in 2; do b; done": "?y=$((1/0)) a; ?b",
+	})
+}
+
 func TestAnErrorBeforeAnyAssignmentLeavesTheNextLineFollowed(t *testing.T) {
 	expectParts(t, map[string]string{
 		"x=1; y=$((1/0)) z=2 a\nb $x":       "?y=$((1/0)) z=2 a; b 1",

@@ -2,95 +2,79 @@ package agentcall
 
 import (
 	"slices"
+	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
 )
 
 // The parser follows the redirections of a statement before its command. For a simple command, bash expands the
-// words first, and assigns first if there is no command. This file finds the statements in which that matters.
-
-// variableUse says what the expansion of some words may do with the shell's variables.
-type variableUse struct {
-	assigned []string // by arithmetic
-	read     []string // as $NAME
-	computes bool     // it runs commands or evaluates arithmetic, which may read any variable
-}
-
-func (e *variableUse) add(node syntax.Node) {
-	assign := func(target syntax.ArithmExpr) {
-		if word, ok := target.(*syntax.Word); ok {
-			e.assigned = append(e.assigned, word.Lit())
-		}
-	}
-	syntax.Walk(node, func(node syntax.Node) bool {
-		switch n := node.(type) {
-		case *syntax.CmdSubst, *syntax.ProcSubst: // what a subshell assigns does not last
-			e.computes = true
-			return false
-		case *syntax.ArithmExp:
-			e.computes = true
-		case *syntax.ParamExp:
-			if n.Param != nil {
-				e.read = append(e.read, n.Param.Value)
-			}
-		case *syntax.BinaryArithm:
-			if isAssignment(n.Op) {
-				assign(n.X)
-			}
-		case *syntax.UnaryArithm:
-			if n.Op == syntax.Inc || n.Op == syntax.Dec {
-				assign(n.X)
-			}
-		}
-		return true
-	})
-}
-
-// changes reports whether one expansion may assign a variable that the other reads.
-func (e variableUse) changes(other variableUse) bool {
-	return slices.ContainsFunc(e.assigned, func(name string) bool { return other.computes || slices.Contains(other.read, name) })
-}
-
-// order is how the command of a statement and its redirections affect each other.
-type order struct {
-	matters      bool // one of them may see what the other assigns
-	assignsFirst bool // bash may have assigned variables when it expands the redirections
-}
-
-func orderOf(n *syntax.Stmt) order {
-	if len(n.Redirs) == 0 {
-		return order{}
-	}
-	var prefixed, commandless bool
-	switch command := n.Cmd.(type) {
-	case *syntax.CallExpr:
-		prefixed = len(command.Assigns) > 0
-		commandless = !slices.ContainsFunc(command.Args, func(word *syntax.Word) bool { return word.Lit() != "" })
-	case *syntax.DeclClause:
-	default:
-		return order{}
-	}
-	var words, redirections variableUse
-	words.add(n.Cmd)
-	for _, r := range n.Redirs {
-		redirections.add(r)
-	}
-	return order{
-		matters:      words.changes(redirections) || redirections.changes(words) || prefixed && commandless && redirections.computes,
-		assignsFirst: prefixed || len(words.assigned) > 0,
-	}
-}
+// words first, and also assigns first if there is no command. So neither side is sure of what the other changes.
 
 // redirected is [line.redirections] for a statement whose command may be expanded before them.
 func (l *line) redirected(n *syntax.Stmt, at frame, s state) (frame, state) {
-	order, abandoned := orderOf(n), len(l.abandoned)
-	if order.matters {
-		l.doubt(at.source(n), at)
-		s = s.forgetful().confused()
+	at.hidesInput = false
+	call, isCall := n.Cmd.(*syntax.CallExpr)
+	if _, declares := n.Cmd.(*syntax.DeclClause); len(n.Redirs) == 0 || !isCall && !declares {
+		return l.redirections(n, at, s)
 	}
-	at, s = l.redirections(n, at, s)
-	if order.assignsFirst {
+	names, prefixed := l.assignedWithin(n.Cmd), isCall && len(call.Assigns) > 0
+	if prefixed && !slices.ContainsFunc(call.Args, func(word *syntax.Word) bool { return alwaysStays(word, at) }) {
+		for _, a := range call.Assigns {
+			names = append(names, a.Name.Value)
+		}
+	}
+	before, abandoned := l.withUnknown(names, at, s), len(l.abandoned)
+	inner, after := l.redirections(n, at, before)
+	if prefixed || len(names) > 0 {
 		l.halfAssigned(abandoned)
 	}
-	return at, s
+	inner.hidesInput = at.file != nil && inner.file != at.file || at.input != nil && inner.input != at.input
+	if after.equal(before) {
+		return inner, s
+	}
+	return inner, s.or(after)
+}
+
+// alwaysStays reports whether the expansion of a word surely leaves a word.
+func alwaysStays(word *syntax.Word, at frame) bool {
+	return !strings.ContainsAny(at.source(word), "$`{")
+}
+
+// withUnknown is the state in which some variables may have been assigned any value.
+func (l *line) withUnknown(names []string, at frame, s state) state {
+	for _, name := range names {
+		if !isSpecial(name) { // the assignment itself adds an opaque part for these
+			s = l.assign(name, value{text: "$" + name, is: foreign}, false, at, s)
+		}
+	}
+	return s
+}
+
+// assignedWithin lists the variables that the expansion of a command's words assigns by name.
+func (l *line) assignedWithin(command syntax.Command) (names []string) {
+	add := func(target syntax.ArithmExpr) {
+		if word, ok := target.(*syntax.Word); ok && syntax.ValidName(word.Lit()) {
+			names = append(names, word.Lit())
+		}
+	}
+	syntax.Walk(command, func(node syntax.Node) bool {
+		switch n := node.(type) {
+		case *syntax.CmdSubst, *syntax.ProcSubst: // what a subshell assigns does not last
+			return false
+		case *syntax.ParamExp:
+			if n.Param != nil && n.Exp != nil && listed("= :=", n.Exp.Op.String()) {
+				names = append(names, n.Param.Value)
+			}
+		case *syntax.BinaryArithm:
+			if isAssignment(n.Op) {
+				add(n.X)
+			}
+		case *syntax.UnaryArithm:
+			if n.Op == syntax.Inc || n.Op == syntax.Dec {
+				add(n.X)
+			}
+		}
+		return l.spend(1)
+	})
+	return names
 }

@@ -1,37 +1,91 @@
 package agentcall
 
-import "testing"
+import (
+	"slices"
+	"strings"
+	"testing"
+)
 
 // reordering are commands whose result depends on whether the words or the redirections are expanded first.
 var reordering = []string{
 	"n=1; n=0 <<<$((1/n))", "n=1; n=0 2>$((1/n))", "n=1; : $((n=0)) <<<$((1/n))", "n=1; : $((--n)) <$((1/n))",
-	"n=1; e=; n=0 $e <<<$((1/n))", "x=b <<<$(ok t0_ $x)", "x=b 3< <(ok t0_ $x)", "x=b <<E\n$(ok t0_ $x)\nE\n:",
-	": $((x=2)) <<<$(ok t0_ $x)", "n=1; : $((n+=1)) <$n", ": $(ok t0_ $x) <<<$((x=2))", "ok t0_ $x <<<$((x=2))",
-	"f() { local y=$((x=2)) <<<$((1/0)); x=a; }; f", "export y=$((x=2)) <<<$((1/0)); x=a",
-	"n=1; n='a[$(ok t0_)]' <<<$((n))", "n='a[$(ok t0_)]'; : $((n)) <<<$((n=1))",
+	"n=1; e=; n=0 $e <<<$((1/n))", "x=b <<<$(ok t0_ $x)", "x=b <<E\n$(ok t0_ $x)\nE\n:", "x=b {,} <<<$(ok t0_ $x)",
+	"n=1; : $((n++)) <<<$(ok t0_ $n)", ": $((x=2)) <<<$(ok t0_ $x)", "n=; : ${n:=b} <<<$(ok t0_ $n)",
+	": $(ok t0_ $x) <<<$((x=2))", "ok t0_ $x <<<$((x=2))", "f() { ok t0_ $x; }; x=b <<<$(f)",
+	"export STEER=a; STEER=b <<<$(ok t0_)", "export y=$((x=2)) <<<$(ok t0_ $x)",
+	"f() { local y=$((x=2)) <<<$((1/0)); x=a; }; f",
+	"{ y=$(reads t0_) <<<b; } <<<a", "{ : $(reads t0_) <a; } <<<a",
 }
 
-func TestACommandThatDependsOnTheOrderOfItsExpansionsIsNotFollowed(t *testing.T) {
-	for _, command := range reordering {
-		text := "x=a; " + command + "; cd sub || exit\nb"
-		if parts := shellParts(text, t.TempDir()); !parts[len(parts)-1].Opaque {
+func TestPartsHoldInEitherOrderOfWordsAndRedirections(t *testing.T) {
+	inEachShell(t, func(t *testing.T, shell []string, s scratch, _ *generator) {
+		for _, command := range reordering {
+			text := "x=a; " + command + "; x=c; cd sub || exit\nok t1_ $x"
+			parts := shellParts(text, s.work)
+			commands, _ := s.run(t, shell, text)
+			for _, c := range commands {
+				if !slices.ContainsFunc(parts, func(p Part) bool { return explains(p, c) }) {
+					t.Errorf("%q runs %q, and its parts are %s", text, c, summary(parts, s.work))
+				}
+			}
+		}
+	})
+}
+
+func TestATextIsNoNumberBecauseItsCommandOrARedirectionAssignsOne(t *testing.T) {
+	for _, text := range []string{`a; n=1; n='a[$(b)]' <<<$((n))`, `n='a[$(b)]'; echo $((n)) <<<$((n=1))`} {
+		if parts := shellParts(text, t.TempDir()); !opaque(parts) {
 			t.Errorf("%q has the parts %s", text, summary(parts, "/W"))
 		}
-		if parts := shellParts("b; x=a; "+command, t.TempDir()); !opaque(parts) {
-			t.Errorf("as the last command, %q has the parts %s", command, summary(parts, "/W"))
+	}
+}
+
+func TestARedirectionIsNotSureOfWhatItsCommandAssigns(t *testing.T) {
+	for _, text := range []string{`i=0; echo $((i+=1)) >out$i`, `x=a; : ${x:=b} >out$x`, `i=0; export y=$((++i)) >out$i`} {
+		for _, p := range shellParts(text, t.TempDir()) {
+			if p.about.Kind == Edit && !p.Opaque {
+				t.Errorf("%q is sure to write %q", text, p.Paths)
+			}
+		}
+	}
+}
+
+func TestASubstitutionMayReadTheInputThatItsCommandRedirects(t *testing.T) {
+	for text, unknown := range map[string]bool{
+		"{ x=$(a) <inner; } <outer": true, "{ echo $(a) </dev/null; } <outer": true, "{ x=$(a) <inner; } <<<outer": true,
+		"{ x=$(a) 2>&1; } <outer": false, "{ x=$(a) 2>&1; } <<<outer": false, "{ { x=$(a); } <inner; } <outer": false,
+		"f() { x=$(a); }; { f <inner; } <outer": false,
+	} {
+		parts := shellParts(text, t.TempDir())
+		i := slices.IndexFunc(parts, func(p Part) bool { return slices.Equal(p.Words, []string{"a"}) })
+		if i < 0 || parts[i].about.Piped != unknown {
+			t.Errorf("%q has the parts %s", text, summary(parts, "/W"))
 		}
 	}
 }
 
 func TestOrdinaryCommandsWithRedirectionsAreFollowed(t *testing.T) {
 	for _, command := range []string{
-		`i=0; log=out; echo $((i+=1)) >>"$log"`, `n=$((2+2)); echo $((n+1)) <<<$((16/n))`, `i=0; echo $((i==1)) <<<$i`,
-		`out=$(a) 2>/dev/null`, `log=out; out=$(a) 2>"$log"`, `IFS= read -r x <<<"$(a)"`, `CI=1 a <<<"$(b)"`,
-		"i=0; cat <<E\n$((i+=1))\nE", `i=0; echo "$(echo $((i+=1)))" <<<$i`, `i=0; { echo $((i+=1)); } <<<$i`,
+		`i=0; log=out; echo $((i+=1)) >>"$log"`, `n=$((2+2)); echo $((n+1)) <<<$((16/n))`, `i=0; echo $((i==1)) >out$i`,
+		`out=$(a) 2>/dev/null`, `log=out; out=$(a) 2>"$log"`, `IFS= read -r x <<<"$(a)"`, `GIT_DIR=x a <<<"$(b)"`,
+		"i=0; cat <<E\n$((i+=1))\nE", `i=0; echo "$(echo $((i+=1)))" >out$i`, `i=0; { echo $((i+=1)); } >out$i`,
+		`A=1 "./run.sh" <<<"$(a)"`, `t=./run.sh; A=1 "$t" <<<"$(a)"`, `t=./run.sh; A=1 $t >"$(pwd)/log"`,
+		`out=$(a) 2>"$(pwd)/log"`, `out=$(a) 2> >(tee log)`, `i=0; echo "step $((i+=1))" >>"$(pwd)/log"`,
+		`i=0; echo $((i++)) > >(tee log)`, `i=0; echo $((i+=1)) >log; sleep $i`,
 	} {
 		text := command + "\nb"
 		if parts := shellParts(text, t.TempDir()); opaque(parts) {
 			t.Errorf("%q has the parts %s", text, summary(parts, "/W"))
 		}
+	}
+}
+
+func TestTheSearchForAssignmentsUsesUpTheWorkOfALine(t *testing.T) {
+	text := "f() { : ${!x:-$((" + strings.Repeat("a+", 7000) + "1))} 2>&1; }; f"
+	searched, plain := newLine(), newLine()
+	searched.whole(text, startIn(t.TempDir()))
+	plain.whole(strings.Replace(text, " 2>&1", "", 1), startIn(t.TempDir()))
+	if plain.work-searched.work < 7000 {
+		t.Errorf("the search has cost %d", plain.work-searched.work)
 	}
 }

@@ -93,7 +93,7 @@ func TestCommandsVerifyWhatANodeSaysOfAWrite(t *testing.T) {
 		t.Fatalf("no command settles the outcome: %s", errs)
 	}
 	s.ok(strings.Fields(command[1])...)
-	for _, needed := range []string{"run as ada", "`deliberd proof verify`", "may still run"} {
+	for _, needed := range []string{"if the action is in the log", "when ada runs it", "`deliberd proof verify`", "runs later"} {
 		if !strings.Contains(errs, needed) {
 			t.Errorf("the advice lacks %q: %s", needed, errs)
 		}

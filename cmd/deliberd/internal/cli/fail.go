@@ -102,8 +102,9 @@ func withLookUp(fix string, err error) string {
 	if !unknown || strings.Contains(fix, command) {
 		return fix
 	}
-	return clauses.Add(fix, command+", run as "+action.Actor+" at a node that you trust, prints a proof of the cluster's answer, "+
-		"and `deliberd proof verify` shows whether that answer is a refusal; an action without an answer may still run")
+	return clauses.Add(fix, "if the action is in the log, "+command+" proves its answer when "+action.Actor+
+		" runs it at a node that you trust, and `deliberd proof verify` shows whether that answer is a refusal; "+
+		"otherwise it reports not_found, which does not rule out that the action runs later")
 }
 
 // Describe puts any error into the one form in which errors are shown.

@@ -97,6 +97,7 @@ func (l *line) command(words []value, at frame, s state) outcome {
 	if at.fed && !at.piped && listed(partialReaders, name) && at.input == nil && at.file == nil {
 		s = s.confused()
 	}
+	s.hints = s.hints.filledBy(name, args)
 	switch {
 	case words[0].is != exact, listed(confusingBuiltins, name):
 		l.program(words, at, s)

@@ -50,6 +50,9 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 		},
 		"destroy docs/Bücher.md": {`make > "$DOCS/Bücher.md"`, `D=link; . env.sh; mv clean.go "$D/Bücher.md"`},
 		"destroy": {
+			`mapfile -t F < list; for f in "${F[@]}"; do make > "$f"; done`, `readarray -t F < list; make > "${F[0]}"`,
+			`mapfile -t < list; make > "${MAPFILE[0]}"`, `ls | while read -r; do make > "$REPLY"; done`,
+			`read -ra F < list; make > "${F[0]}"`, `printf -v f '%s.md' "$(ls)"; make > "$f"`,
 			`git ls-files | while read f; do sed s/a/b/ "$f" > "$f"; done`, `for f in $(ls); do make > "${f%.txt}.md"; done`,
 			`echo x > "$(git rev-parse --show-toplevel)/src/edited.go"`, `make | sudo tee "src/$(whoami)"`,
 			`save() { make > "$1"; }; save "link/$(whoami)"`, `ls | xargs -I{} cp clean.go {}`, `ln -sf clean.go "$(whoami)"`,

@@ -75,9 +75,10 @@ func (l *line) unwind(first int, leave func(state) state) {
 }
 
 // halfAssigned marks the states from the first on as those of an error in a simple command that has already assigned
-// variables. Bash then keeps the command's temporary environment, and only some of the later commands see it.
-func (l *line) halfAssigned(first int) {
-	l.unwind(first, func(s state) state { return s.forgetful().confused() })
+// the named variables. Bash then keeps the command's temporary environment, and only some of the later commands see it.
+func (l *line) halfAssigned(first int, names []string) {
+	assigned := func(name string) bool { return l.spend(len(names)) && slices.Contains(names, name) }
+	l.unwind(first, func(s state) state { return s.without(assigned).confused() })
 }
 
 // contain drops the states from the first on, because their errors abandon nothing around them, as in another process.

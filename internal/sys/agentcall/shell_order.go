@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // The parser follows the redirections of a statement before its command. For a simple command, bash expands the
@@ -17,22 +19,36 @@ func (l *line) redirected(n *syntax.Stmt, at frame, s state) (frame, state) {
 	if _, declares := n.Cmd.(*syntax.DeclClause); len(n.Redirs) == 0 || !isCall && !declares {
 		return l.redirections(n, at, s)
 	}
-	names, prefixed := l.assignedWithin(n.Cmd), isCall && len(call.Assigns) > 0
-	if prefixed && !slices.ContainsFunc(call.Args, func(word *syntax.Word) bool { return alwaysStays(word, at) }) {
-		for _, a := range call.Assigns {
-			names = append(names, a.Name.Value)
+	assigned := l.assignedWithin(n.Cmd)
+	visible := assigned // to the redirections
+	if isCall {
+		assigned = slices.Concat(assigned, namesOf(call.Assigns))
+		if !slices.ContainsFunc(call.Args, func(word *syntax.Word) bool { return alwaysStays(word, at) }) {
+			visible = assigned
 		}
 	}
-	before, abandoned := l.withUnknown(names, at, s), len(l.abandoned)
+	before, abandoned := l.withUnknown(visible, at, s), len(l.abandoned)
 	inner, after := l.redirections(n, at, before)
-	if prefixed || len(names) > 0 {
-		l.halfAssigned(abandoned)
+	if len(assigned) > 0 {
+		l.halfAssigned(abandoned, assigned)
 	}
 	inner.hidesInput = at.file != nil && inner.file != at.file || at.input != nil && inner.input != at.input
 	if after.equal(before) {
 		return inner, s
 	}
 	return inner, s.or(after)
+}
+
+// argument matches a use of a function's arguments.
+var argument = lazyregexp.New(`\$\{?[!#]?[\d@*#]`)
+
+// redirectsByCall reports whether the redirections in a function's definition may use what a call passes to it.
+// Bash expands them with the call's arguments and assignments, and zsh without.
+func (f *function) redirectsByCall(call *syntax.CallExpr) bool {
+	return slices.ContainsFunc(f.body.Redirs, func(r *syntax.Redirect) bool {
+		source := frame{text: f.text}.source(r)
+		return argument.MatchString(source) || len(call.Assigns) > 0 && strings.ContainsAny(source, "$`(~")
+	})
 }
 
 // alwaysStays reports whether the expansion of a word surely leaves a word.

@@ -15,6 +15,8 @@ var reordering = []string{
 	"export STEER=a; STEER=b <<<$(ok t0_)", "export y=$((x=2)) <<<$(ok t0_ $x)",
 	"f() { local y=$((x=2)) <<<$((1/0)); x=a; }; f",
 	"{ y=$(reads t0_) <<<b; } <<<a", "{ : $(reads t0_) <a; } <<<a",
+	"f() { :; } <<<$(ok t0_ $x); x=b f", "f() { :; } <<<$(ok t0_ $1); f b", "f() { reads t0_; } <<E\n$x\nE\nx=b f",
+	"n=1; : <<<$((n=2)); ok t0_ $n",
 }
 
 func TestPartsHoldInEitherOrderOfWordsAndRedirections(t *testing.T) {
@@ -40,8 +42,18 @@ func TestATextIsNoNumberBecauseItsCommandOrARedirectionAssignsOne(t *testing.T) 
 	}
 }
 
+func TestOnlyWhatACommandAssignsBecomesUnknown(t *testing.T) {
+	expectParts(t, map[string]string{
+		"x=1; y=1; y=2 : <<<$((1/0))\nb $x $y": "|y=2 : <<$((1/0))\n; ?y=2 b 1 '$y'",
+		"x=1; CI=1 y=$((1/0)) a\nb $x":         "?y=$((1/0)) a; ?b 1",
+		"x=1; x=2 {,} <<<$(b $x)":              "?b '$x'; ?|x=2 '{,}' <<$(b $x)\n",
+		"IFS=a 2>&1":                           "?IFS=a",
+	})
+}
+
 func TestARedirectionIsNotSureOfWhatItsCommandAssigns(t *testing.T) {
-	for _, text := range []string{`i=0; echo $((i+=1)) >out$i`, `x=a; : ${x:=b} >out$x`, `i=0; export y=$((++i)) >out$i`} {
+	for _, text := range []string{`i=0; echo $((i+=1)) >out$i`, `x=a; : ${x:=b} >out$x`, `i=0; export y=$((++i)) >out$i`,
+		`i=1; : $((i--)) >out$i`, `f() { a; } >out$1; f b`, `x=a; f() { a; } >out$x; x=b f`} {
 		for _, p := range shellParts(text, t.TempDir()) {
 			if p.about.Kind == Edit && !p.Opaque {
 				t.Errorf("%q is sure to write %q", text, p.Paths)
@@ -71,6 +83,7 @@ func TestOrdinaryCommandsWithRedirectionsAreFollowed(t *testing.T) {
 		"i=0; cat <<E\n$((i+=1))\nE", `i=0; echo "$(echo $((i+=1)))" >out$i`, `i=0; { echo $((i+=1)); } >out$i`,
 		`A=1 "./run.sh" <<<"$(a)"`, `t=./run.sh; A=1 "$t" <<<"$(a)"`, `t=./run.sh; A=1 $t >"$(pwd)/log"`,
 		`out=$(a) 2>"$(pwd)/log"`, `out=$(a) 2> >(tee log)`, `i=0; echo "step $((i+=1))" >>"$(pwd)/log"`,
+		`log=out; f() { echo "$1"; } >>"$log"; f a`, `f() { a; } >log; A=1 f`,
 		`i=0; echo $((i++)) > >(tee log)`, `i=0; echo $((i+=1)) >log; sleep $i`,
 	} {
 		text := command + "\nb"

@@ -146,11 +146,12 @@ func (l *line) assignments(all []*syntax.Assign, at frame, s state) state {
 
 // prefixed is the state of a command that has assignments before it.
 func (l *line) prefixed(all []*syntax.Assign, command string, at frame, s state) state {
+	names := namesOf(all)
 	for i, a := range all {
 		before, abandoned := s.variables, len(l.abandoned)
 		s = l.prepare(a, at, s)
 		if i > 0 {
-			l.halfAssigned(abandoned)
+			l.halfAssigned(abandoned, names[:i])
 		}
 		s.unsure = s.unsure || !maps.Equal(before, s.variables) // bash keeps what the expansion assigns, and zsh may not
 		if a.Name.Value == "IFS" && command == "read" {
@@ -159,6 +160,13 @@ func (l *line) prefixed(all []*syntax.Assign, command string, at frame, s state)
 		s = l.exportFor(a.Name.Value, l.assigned(a, at, s), at, s)
 	}
 	return s
+}
+
+func namesOf(all []*syntax.Assign) (names []string) {
+	for _, a := range all {
+		names = append(names, a.Name.Value)
+	}
+	return names
 }
 
 // exportFor sets a variable for one command.

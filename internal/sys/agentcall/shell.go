@@ -65,6 +65,8 @@ type frame struct {
 	message    bool     // the command is git or gh, whose long arguments are prose
 	pathsFrom  []string // replaces the directories in which the command's words are resolved
 	depth      int
+
+	called functionCall // the innermost one
 }
 
 func (f frame) source(n syntax.Node) string {

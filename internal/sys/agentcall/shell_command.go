@@ -68,7 +68,7 @@ func (l *line) expanded(n *syntax.CallExpr, words []value, at frame, s state) ou
 	abandoned := len(l.abandoned)
 	var out outcome
 	if f := s.functions[name]; f != nil && words[0].is == exact {
-		inner.unsure = inner.unsure || f.redirectsByCall(n)
+		at.called = functionCall{f.body, namesOf(n.Assigns)}
 		out = either(l.invoke(f, words, at, inner))
 	} else if out = l.command(words, at, inner); !listed(shellBuiltins, name) && !out.ok.doubtful() && name != "printf" {
 		l.unwind(abandoned, func(state) state { return s })

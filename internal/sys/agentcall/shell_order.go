@@ -5,16 +5,23 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
-
-	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // The parser follows the redirections of a statement before its command. For a simple command, bash expands the
 // words first, and also assigns first if there is no command. So neither side is sure of what the other changes.
 
+// functionCall is the call of a function that is being followed.
+type functionCall struct {
+	body     *syntax.Stmt
+	assigned []string // the variables that are set before the function's name
+}
+
 // redirected is [line.redirections] for a statement whose command may be expanded before them.
 func (l *line) redirected(n *syntax.Stmt, at frame, s state) (frame, state) {
 	at.hidesInput = false
+	if n == at.called.body && len(n.Redirs) > 0 { // bash expands them with what the call passes, and zsh without
+		return l.redirectionsFrom(l.withUnknown(at.called.assigned, at, s).withoutArguments(), n, at, s)
+	}
 	call, isCall := n.Cmd.(*syntax.CallExpr)
 	if _, declares := n.Cmd.(*syntax.DeclClause); len(n.Redirs) == 0 || !isCall && !declares {
 		return l.redirections(n, at, s)
@@ -27,28 +34,22 @@ func (l *line) redirected(n *syntax.Stmt, at frame, s state) (frame, state) {
 			visible = assigned
 		}
 	}
-	before, abandoned := l.withUnknown(visible, at, s), len(l.abandoned)
-	inner, after := l.redirections(n, at, before)
+	abandoned := len(l.abandoned)
+	inner, s := l.redirectionsFrom(l.withUnknown(visible, at, s), n, at, s)
 	if len(assigned) > 0 {
 		l.halfAssigned(abandoned, assigned)
 	}
 	inner.hidesInput = at.file != nil && inner.file != at.file || at.input != nil && inner.input != at.input
+	return inner, s
+}
+
+// redirectionsFrom follows redirections in a state that knows less than s. It returns s, with what they may change.
+func (l *line) redirectionsFrom(before state, n *syntax.Stmt, at frame, s state) (frame, state) {
+	inner, after := l.redirections(n, at, before)
 	if after.equal(before) {
 		return inner, s
 	}
 	return inner, s.or(after)
-}
-
-// argument matches a use of a function's arguments.
-var argument = lazyregexp.New(`\$\{?[!#]?[\d@*#]`)
-
-// redirectsByCall reports whether the redirections in a function's definition may use what a call passes to it.
-// Bash expands them with the call's arguments and assignments, and zsh without.
-func (f *function) redirectsByCall(call *syntax.CallExpr) bool {
-	return slices.ContainsFunc(f.body.Redirs, func(r *syntax.Redirect) bool {
-		source := frame{text: f.text}.source(r)
-		return argument.MatchString(source) || len(call.Assigns) > 0 && strings.ContainsAny(source, "$`(~")
-	})
 }
 
 // alwaysStays reports whether the expansion of a word surely leaves a word.

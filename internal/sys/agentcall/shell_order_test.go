@@ -16,7 +16,7 @@ var reordering = []string{
 	"f() { local y=$((x=2)) <<<$((1/0)); x=a; }; f",
 	"{ y=$(reads t0_) <<<b; } <<<a", "{ : $(reads t0_) <a; } <<<a",
 	"f() { :; } <<<$(ok t0_ $x); x=b f", "f() { :; } <<<$(ok t0_ $1); f b", "f() { reads t0_; } <<E\n$x\nE\nx=b f",
-	"n=1; : <<<$((n=2)); ok t0_ $n",
+	"n=1; : <<<$((n=2)); ok t0_ $n", `f() { :; } <<<$(eval 'ok t0_ $'1); f b`, "f() { :; } <<<$(ok t0_); STEER=b f",
 }
 
 func TestPartsHoldInEitherOrderOfWordsAndRedirections(t *testing.T) {
@@ -47,6 +47,7 @@ func TestOnlyWhatACommandAssignsBecomesUnknown(t *testing.T) {
 		"x=1; y=1; y=2 : <<<$((1/0))\nb $x $y": "|y=2 : <<$((1/0))\n; ?y=2 b 1 '$y'",
 		"x=1; CI=1 y=$((1/0)) a\nb $x":         "?y=$((1/0)) a; ?b 1",
 		"x=1; x=2 {,} <<<$(b $x)":              "?b '$x'; ?|x=2 '{,}' <<$(b $x)\n",
+		"y=1; y=2 : <$((08)); y=2\nb $y":       "?read W/$((08)); y=2 :; ?y=2 b '$y'",
 		"IFS=a 2>&1":                           "?IFS=a",
 	})
 }
@@ -84,6 +85,7 @@ func TestOrdinaryCommandsWithRedirectionsAreFollowed(t *testing.T) {
 		`A=1 "./run.sh" <<<"$(a)"`, `t=./run.sh; A=1 "$t" <<<"$(a)"`, `t=./run.sh; A=1 $t >"$(pwd)/log"`,
 		`out=$(a) 2>"$(pwd)/log"`, `out=$(a) 2> >(tee log)`, `i=0; echo "step $((i+=1))" >>"$(pwd)/log"`,
 		`log=out; f() { echo "$1"; } >>"$log"; f a`, `f() { a; } >log; A=1 f`,
+		`log=out; f() { a "$1"; } >>"$log"; CI=1 f b`, `f() { a; } 2> >(awk '{print $1}'); f`, "f() { cat; } <<'E'\n$1\nE\nf",
 		`i=0; echo $((i++)) > >(tee log)`, `i=0; echo $((i+=1)) >log; sleep $i`,
 	} {
 		text := command + "\nb"

@@ -69,7 +69,9 @@ func (l *line) expanded(n *syntax.CallExpr, words []value, at frame, s state) ou
 	var out outcome
 	if f := s.functions[name]; f != nil && words[0].is == exact {
 		at.called = functionCall{f.body, namesOf(n.Assigns)}
+		first := len(l.parts)
 		out = either(l.invoke(f, words, at, inner))
+		l.guessWrapped(first, words, at, inner)
 	} else if out = l.command(words, at, inner); !listed(shellBuiltins, name) && !out.ok.doubtful() && name != "printf" {
 		l.unwind(abandoned, func(state) state { return s })
 		return either(s)
@@ -132,7 +134,7 @@ func (l *line) builtin(name string, args []value, at frame, s state) outcome {
 		}
 		l.jumps = append(l.jumps, s)
 	case "shift":
-		s = s.withoutArguments()
+		s = s.shifted(args)
 	case "set":
 		if all := joined(args); len(args) > 0 && (all.is != exact || !harmlessSet.MatchString(" "+all.text)) {
 			s = s.withoutArguments().confused()

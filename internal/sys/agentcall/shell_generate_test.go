@@ -112,7 +112,7 @@ func (g *generator) statement(depth int) string {
 		return "for y in $(echo 1 2); do " + list() + "\ndone"
 	case 18:
 		name := strings.ReplaceAll(g.tagged("f"), " ", "")
-		return "{ " + name + "() { " + list() + "\n}\n" + name + " " + g.word() + "\n}"
+		return "{ " + name + "() { " + list() + "\n}\n" + name + " " + g.word() + g.pick("", " b") + "\n}"
 	case 19:
 		return g.pick("eval ", "sh -c ", "bash -c ") + Quote(list())
 	case 20:

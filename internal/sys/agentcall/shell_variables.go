@@ -250,6 +250,19 @@ func (s state) withArguments(words []value) state {
 	return s.with("#", value{text: strconv.Itoa(len(words))})
 }
 
+// shifted is the state after shift. The shells differ if it has too few arguments to drop.
+func (s state) shifted(args []value) state {
+	count := value{text: "1"}
+	if len(args) > 0 {
+		count = joined(args)
+	}
+	words, known := s.arguments()
+	if n, err := strconv.Atoi(count.text); err == nil && known && smallNumber.MatchString(count.text) && count.is == exact && n <= len(words) {
+		return s.withArguments(words[n:])
+	}
+	return s.withoutArguments()
+}
+
 // arguments is "$@".
 func (s state) arguments() (words []value, known bool) {
 	count, err := strconv.Atoi(s.lookup("#").text)

@@ -1,0 +1,32 @@
+package agentcall
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestShiftDropsKnownArguments(t *testing.T) {
+	expectParts(t, map[string]string{
+		`f() { shift; "$@"; }; f a b c`:           "shift; b c",
+		`f() { shift 2; b "$@"; }; f a b c`:       "shift 2; b c",
+		`f() { shift 2; b "$@"; }; f a b`:         "shift 2; b",
+		`f() { shift 3; b "$@"; }; f a b`:         "shift 3; ?b '$@'",
+		`f() { shift -1; b "$@"; }; f a b`:        "shift -1; ?b '$@'",
+		`f() { shift 1 1; b "$@"; }; f a b`:       "shift 1 1; ?b '$@'",
+		`f() { a && shift; b "$1"; }; f a b`:      "a; shift; ?b '$1'",
+		`g() { shift; }; f() { g c; $1; }; f a b`: "shift; a",
+		`shift; b "$1"`:                           "shift; ?b '$1'",
+	})
+}
+
+func TestAFunctionThatRunsAnUnknownCommandMayRunItsArguments(t *testing.T) {
+	for body, may := range map[string]bool{
+		`"${@:2}"`: true, `eval "$*"`: true, `shift $n; nice "$@"`: true, `echo "$@"`: false, `a "$UNKNOWN"`: false,
+	} {
+		parts := shellParts("f() { "+body+"; }; f step git clean", t.TempDir())
+		isCall := func(p Part) bool { return p.Opaque && slices.Equal(p.Words, []string{"f", "step", "git", "clean"}) }
+		if slices.ContainsFunc(parts, isCall) != may {
+			t.Errorf("%q has the parts %s", body, summary(parts, "/W"))
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package agentcall
 
 import (
+	"path"
 	"slices"
 	"testing"
 )
@@ -22,11 +23,19 @@ func TestShiftDropsKnownArguments(t *testing.T) {
 func TestAFunctionThatRunsAnUnknownCommandMayRunItsArguments(t *testing.T) {
 	for body, may := range map[string]bool{
 		`"${@:2}"`: true, `eval "$*"`: true, `shift $n; nice "$@"`: true, `echo "$@"`: false, `a "$UNKNOWN"`: false,
+		`local -r m="$*"; echo "$m"`: false,
 	} {
 		parts := shellParts("f() { "+body+"; }; f step git clean", t.TempDir())
 		isCall := func(p Part) bool { return p.Opaque && slices.Equal(p.Words, []string{"f", "step", "git", "clean"}) }
 		if slices.ContainsFunc(parts, isCall) != may {
 			t.Errorf("%q has the parts %s", body, summary(parts, "/W"))
 		}
+	}
+}
+
+func TestTheGuessAboutAFunctionLeavesWhatItPrints(t *testing.T) {
+	parts := shellParts(`f() { $q; cat secret; }; f a | b`, t.TempDir())
+	if last := parts[len(parts)-1]; !slices.ContainsFunc(last.about.Inputs, func(file string) bool { return path.Base(file) == "secret" }) {
+		t.Errorf("%q reads %q", last.Words, last.about.Inputs)
 	}
 }

@@ -47,10 +47,11 @@ func (l *line) hintElements(a *syntax.Assign, s state) state {
 // guessWrapped adds the call of a function as that of an unknown program, if the function has run a command that is
 // not known. That command may be among the call's arguments. The function's parts start at the first.
 func (l *line) guessWrapped(first int, words []value, at frame, s state) {
-	unknown := func(p Part) bool { return slices.Contains(p.about.Unknown, 0) || p.Opaque && p.about.text != "" }
-	if len(words) > 1 && slices.ContainsFunc(l.parts[first:], unknown) {
-		at.wrapped = true
-		l.add(words, at, s.confused())
+	unknown := func(p Part) bool { return slices.Contains(p.about.Unknown, 0) }
+	at.wrapped = true
+	if end := len(l.parts); len(words) > 1 && slices.ContainsFunc(l.parts[first:], unknown) && l.add(words, at, s.confused()) {
+		guess := l.parts[end]
+		l.parts = slices.Insert(l.parts[:end], first, guess) // the function's last part says what a pipe gets
 	}
 }
 

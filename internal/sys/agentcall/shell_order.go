@@ -19,8 +19,8 @@ type functionCall struct {
 // redirected is [line.redirections] for a statement whose command may be expanded before them.
 func (l *line) redirected(n *syntax.Stmt, at frame, s state) (frame, state) {
 	at.hidesInput = false
-	if n == at.called.body && len(n.Redirs) > 0 { // bash expands them with what the call passes, and zsh without
-		return l.redirectionsFrom(l.withUnknown(at.called.assigned, at, s).withoutArguments(), n, at, s)
+	if n == at.called.body && len(n.Redirs) > 0 {
+		return l.redirectedFunction(n, at, s)
 	}
 	call, isCall := n.Cmd.(*syntax.CallExpr)
 	if _, declares := n.Cmd.(*syntax.DeclClause); len(n.Redirs) == 0 || !isCall && !declares {
@@ -34,22 +34,35 @@ func (l *line) redirected(n *syntax.Stmt, at frame, s state) (frame, state) {
 			visible = assigned
 		}
 	}
-	abandoned := len(l.abandoned)
-	inner, s := l.redirectionsFrom(l.withUnknown(visible, at, s), n, at, s)
+	before, abandoned := l.withUnknown(visible, at, s), len(l.abandoned)
+	inner, after := l.redirections(n, at, before)
 	if len(assigned) > 0 {
 		l.halfAssigned(abandoned, assigned)
 	}
 	inner.hidesInput = at.file != nil && inner.file != at.file || at.input != nil && inner.input != at.input
-	return inner, s
-}
-
-// redirectionsFrom follows redirections in a state that knows less than s. It returns s, with what they may change.
-func (l *line) redirectionsFrom(before state, n *syntax.Stmt, at frame, s state) (frame, state) {
-	inner, after := l.redirections(n, at, before)
 	if after.equal(before) {
 		return inner, s
 	}
 	return inner, s.or(after)
+}
+
+// redirectedFunction follows the redirections in a function's definition. Bash expands them with the arguments and
+// assignments of the call, and zsh without. So they are followed again with those unknown, which counts if it differs.
+func (l *line) redirectedFunction(n *syntax.Stmt, at frame, s state) (frame, state) {
+	first := len(l.parts)
+	inner, after := l.redirections(n, at, s)
+	second := len(l.parts)
+	without, _ := l.redirections(n, at, l.withUnknown(at.called.assigned, at, s).withoutArguments())
+	alike := func(a, b Part) bool {
+		return a.Opaque == b.Opaque && slices.Equal(a.Words, b.Words) && a.about.Input == b.about.Input
+	}
+	if slices.EqualFunc(l.parts[first:second], l.parts[second:], alike) {
+		l.parts = l.parts[:second]
+	}
+	if inner.input != nil && without.input != nil && *inner.input != *without.input {
+		inner.input.is = max(inner.input.is, without.input.is, produced)
+	}
+	return inner, after
 }
 
 // alwaysStays reports whether the expansion of a word surely leaves a word.

@@ -52,9 +52,20 @@ func TestOnlyWhatACommandAssignsBecomesUnknown(t *testing.T) {
 	})
 }
 
+func TestAFunctionsRedirectionHasTheReadingOfBashAndAnUnknownOne(t *testing.T) {
+	expectParts(t, map[string]string{
+		`f() { a; } >$1; f b`:                  "edit W/b; ?edit W/$1; a",
+		`f() { :; } >$x; x=b f`:                "edit W/b; ?edit W/$x; x=b :",
+		`f() { a; } >b; f c`:                   "edit W/b; a",
+		`f() { a; } 2> >(b $1); f c`:           "|b c; ?|b '$1'; a",
+		`f() { a; } <<<$1; f b`:                "?|a <<b\n",
+		`i=0; f() { a $1; } <<<$((i+=1)); f b`: "|a b <<$((i+=1))\n",
+	})
+}
+
 func TestARedirectionIsNotSureOfWhatItsCommandAssigns(t *testing.T) {
 	for _, text := range []string{`i=0; echo $((i+=1)) >out$i`, `x=a; : ${x:=b} >out$x`, `i=0; export y=$((++i)) >out$i`,
-		`i=1; : $((i--)) >out$i`, `f() { a; } >out$1; f b`, `x=a; f() { a; } >out$x; x=b f`} {
+		`i=1; : $((i--)) >out$i`} {
 		for _, p := range shellParts(text, t.TempDir()) {
 			if p.about.Kind == Edit && !p.Opaque {
 				t.Errorf("%q is sure to write %q", text, p.Paths)

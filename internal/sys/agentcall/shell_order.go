@@ -53,9 +53,7 @@ func (l *line) redirectedFunction(n *syntax.Stmt, at frame, s state) (frame, sta
 	inner, after := l.redirections(n, at, s)
 	second := len(l.parts)
 	without, _ := l.redirections(n, at, l.withUnknown(at.called.assigned, at, s).withoutArguments())
-	alike := func(a, b Part) bool {
-		return a.Opaque == b.Opaque && slices.Equal(a.Words, b.Words) && a.about.Input == b.about.Input
-	}
+	alike := func(a, b Part) bool { return a.Opaque == b.Opaque && slices.Equal(a.Words, b.Words) }
 	if slices.EqualFunc(l.parts[first:second], l.parts[second:], alike) {
 		l.parts = l.parts[:second]
 	}

@@ -47,7 +47,7 @@ func TestOnlyWhatACommandAssignsBecomesUnknown(t *testing.T) {
 		"x=1; y=1; y=2 : <<<$((1/0))\nb $x $y": "|y=2 : <<$((1/0))\n; ?y=2 b 1 '$y'",
 		"x=1; CI=1 y=$((1/0)) a\nb $x":         "?y=$((1/0)) a; ?b 1",
 		"x=1; x=2 {,} <<<$(b $x)":              "?b '$x'; ?|x=2 '{,}' <<$(b $x)\n",
-		"y=1; y=2 : <$((08)); y=2\nb $y":       "?read W/$((08)); y=2 :; ?y=2 b '$y'",
+		"y=1; y=2 a <$((08))\nb $y":            "?read W/$((08)); y=2 a; ?b '$y'",
 		"IFS=a 2>&1":                           "?IFS=a",
 	})
 }

@@ -614,11 +614,19 @@ func TestReadsGoOnWithoutALeaderWhereTheirAdviceSays(t *testing.T) {
 	}
 	for command, helps := range map[string]bool{
 		"inbox": true, "inbox --follow": true, "acp get 01AB": true,
+		"approve ada/pay --dry-run": true, "approve 01AB --dry-run": true, "approve 01AB --dry-run --reason why": true,
 		"approve ada/pay --yes": false, "approve 01AB": false, "reject 01AB --yes": false, "agora vote 01AB yes": false,
 	} {
 		_, _, advice := s.run(append(strings.Fields(command), "--timeout", "500ms")...)
-		if !strings.Contains(advice, "leader") || strings.Contains(advice, "--stale") != helps {
+		hints := strings.Count(advice, "--stale")
+		if !strings.Contains(advice, "leader") || hints > 1 || (hints == 1) != helps {
 			t.Errorf("%s: %s", command, advice)
+		}
+		if !helps || strings.HasSuffix(command, "--follow") { // that would not end
+			continue
+		}
+		if _, _, text := s.run(append(strings.Fields(command), "--timeout", "500ms", "--stale")...); strings.Contains(text, "leader") {
+			t.Errorf("%s --stale: %s", command, text)
 		}
 	}
 }

@@ -39,6 +39,7 @@ type App struct {
 	Unsigned  bool          // --unsigned: the command's action will never be attested
 	Level     slog.LevelVar // of the node's log
 	Unchanged bool          // the command has found its result in place
+	Answering bool          // the command reads only in order to send an answer, which needs a leader
 	warned    []string      // warnings printed so far
 	field     selection     // --field
 

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -124,7 +125,7 @@ func (a *App) Ask(cmd *cobra.Command, query string, params any, out any, text fu
 	return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 		var raw json.RawMessage
 		if err := c.Query(ctx, query, params, &raw, options...); err != nil {
-			return OrStale(cmd, err)
+			return a.OrStale(cmd, err)
 		}
 		if a.JSON {
 			return a.Show(raw, nil)
@@ -137,17 +138,15 @@ func (a *App) Ask(cmd *cobra.Command, query string, params any, out any, text fu
 	})
 }
 
-// OrStale adds to the advice of a failed read what helps without a leader. It adds nothing if the command lacks
-// --stale, or would go on to send an answer as `approve ID` does, because that needs a leader anyway.
-func OrStale(cmd *cobra.Command, err error) error {
-	flags := cmd.Flags()
-	sends := flags.Lookup("dry-run") != nil && flags.NArg() > 0
-	if flags.Lookup("stale") == nil || len(Stale(cmd)) > 0 || sends {
+// OrStale adds to the advice of a failed read what helps without a leader, if the command can work without one.
+func (a *App) OrStale(cmd *cobra.Command, err error) error {
+	const hint = "; or add --stale to read what this node knows"
+	if a.Answering || cmd.Flags().Lookup("stale") == nil || len(Stale(cmd)) > 0 {
 		return err
 	}
 	var e *client.Error
 	if errors.As(err, &e) && (e.Code == api.CodeNoLeader || e.Code == api.CodeTimeout) {
-		e.Fix += "; or add --stale to read what this node knows"
+		e.Fix = strings.TrimSuffix(e.Fix, hint) + hint // a read within this one may have added it
 	}
 	return err
 }

@@ -86,7 +86,7 @@ func QueryFor[P, R any](l IDLookup, query machine.QueryOf[P, R], params P) (resu
 	options := Stale(l.Cmd)
 	err = l.Call(l.Cmd, func(ctx context.Context, c *client.Client) error {
 		result, err = client.Query(ctx, c, query, params, options...)
-		return OrStale(l.Cmd, err)
+		return l.OrStale(l.Cmd, err)
 	})
 	return result, err
 }

@@ -104,7 +104,7 @@ func (a *app) waiting(cmd *cobra.Command) (waits, error) {
 			into any
 		}{{string(registry.QueryWanted), &quotas}, {string(membership.QueryChanges), &changes}, {string(deliberatic.QueryConstitution), &law}} {
 			if err := c.Query(ctx, q.name, struct{}{}, q.into, options...); err != nil {
-				return cli.OrStale(cmd, err)
+				return a.OrStale(cmd, err)
 			}
 		}
 		for _, change := range changes.Changes {

@@ -142,7 +142,7 @@ func (a *app) domainList() *cobra.Command {
 		var all registry.DomainList
 		err := a.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
 			all.Domains, err = domaincheck.List(ctx, c, cli.Stale(cmd)...)
-			return cli.OrStale(cmd, err)
+			return a.OrStale(cmd, err)
 		})
 		if err != nil {
 			return err

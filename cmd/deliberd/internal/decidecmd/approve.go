@@ -76,7 +76,9 @@ func (a *app) approveCommand(cmd *cobra.Command, anyID cli.IDKind) *cobra.Comman
 }
 
 // toEither answers the request that the argument names, or leaves a change of the cluster to another command.
-func (p *reply) toEither(cmd *cobra.Command, given []string, anyID cli.IDKind, toChange func(*cobra.Command, []string) error) error {
+func (p *reply) toEither(cmd *cobra.Command, given []string, anyID cli.IDKind, toChange func(*cobra.Command, []string) error) (err error) {
+	p.app.Answering = !p.dryRun
+	defer func() { err = p.app.OrStale(cmd, err) }()
 	named, err := targetOf(cli.IDLookup{App: p.app.App, Cmd: cmd, Given: given}, anyID)
 	switch {
 	case err != nil:

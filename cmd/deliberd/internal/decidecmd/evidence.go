@@ -44,7 +44,7 @@ Without --out, the document goes to standard output with no trailing newline.`,
 				var raw json.RawMessage
 				options := cli.Stale(cmd)
 				if err := c.Query(ctx, string(deliberatic.QueryExport), deliberatic.RoundParams{Round: given[0]}, &raw, options...); err != nil {
-					return cli.OrStale(cmd, err)
+					return a.OrStale(cmd, err)
 				}
 				return a.exported(raw, out) // a result is canonical JSON as it is
 			})

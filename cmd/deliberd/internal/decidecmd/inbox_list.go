@@ -44,13 +44,13 @@ keeps running and prints the inbox whenever it changes.`,
 			}
 			options := cli.Stale(cmd)
 			if follow {
-				return cli.OrStale(cmd, a.followInbox(cmd.Context(), c, options))
+				return a.OrStale(cmd, a.followInbox(cmd.Context(), c, options))
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout+wait)
 			defer cancel()
 			asks, version, err := c.Inbox(ctx, wait, "", options...)
 			if err != nil {
-				return cli.OrStale(cmd, err)
+				return a.OrStale(cmd, err)
 			}
 			return a.showInbox(asks, version)
 		},

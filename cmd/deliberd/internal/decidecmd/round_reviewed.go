@@ -47,7 +47,7 @@ func asksWithReview[R any](a *app, query machine.QueryOf[deliberatic.RoundParams
 		return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 			var raw json.RawMessage
 			if err := c.Query(ctx, string(query), params, &raw, options...); err != nil {
-				return cli.OrStale(cmd, err)
+				return a.OrStale(cmd, err)
 			}
 			var result R
 			if err := json.Unmarshal(raw, &result); err != nil {

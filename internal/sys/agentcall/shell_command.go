@@ -88,10 +88,9 @@ func (l *line) expanded(n *syntax.CallExpr, words []value, at frame, s state) ou
 var oddCommand = lazyregexp.New(`^([{!%]|[^\s"'$/=]+=)`)
 
 func (s state) after(assignments []*syntax.Assign, before state) state {
+	names := namesOf(assignments)
 	s.environment = possibleSettings(s.environment, before.environment)
-	return s.without(func(name string) bool {
-		return slices.ContainsFunc(assignments, func(a *syntax.Assign) bool { return a.Name.Value == name })
-	})
+	return s.without(func(name string) bool { return slices.Contains(names, name) })
 }
 
 // command follows a builtin or a program.
@@ -100,16 +99,15 @@ func (l *line) command(words []value, at frame, s state) outcome {
 	if at.fed && !at.piped && listed(partialReaders, name) && at.input == nil && at.file == nil {
 		s = s.confused()
 	}
-	s.hints = s.hints.filledBy(name, args)
 	switch {
 	case words[0].is != exact, listed(confusingBuiltins, name):
 		l.program(words, at, s)
-		return either(s.confused())
+		return either(l.filledBy(name, args, s).confused())
 	case name == "eval", name == "command", name == "builtin":
 		return l.inSameShell(words, at, s)
 	case name == "printf" && computes(args), (name == "test" || name == "[") && testsElement(args):
 		l.add(words, at, s.confused())
-		return either(s.confused())
+		return either(l.filledBy(name, args, s).confused())
 	case name == "exec" && len(args) == 0 && (at.input != nil || at.file != nil || at.piped):
 		s = s.confused() // later commands read that input
 	}
@@ -142,7 +140,7 @@ func (l *line) builtin(name string, args []value, at frame, s state) outcome {
 	case "source", ".":
 		s = s.forgetful()
 	case "read", "unset":
-		s = l.overwrite(name, args, at, s)
+		s = l.filledBy(name, args, l.overwrite(name, args, at, s))
 	case "wait":
 		s.unsure = s.unsure || slices.ContainsFunc(args, func(v value) bool { return strings.HasPrefix(v.text, "-") })
 	case "trap":
@@ -182,7 +180,6 @@ func (l *line) overwrite(command string, args []value, at frame, s state) state 
 			s = s.forgetful().confused()
 		case command == "read":
 			s = l.assign(arg.text, value{text: "$" + arg.text, is: produced}, false, at, s)
-			s.hints = s.hints.with(arg.text, gap)
 		case isSpecial(arg.text), arg.text == "PATH", arg.text == "path", s.functions[arg.text] != nil:
 			s = s.confused()
 		default:

@@ -31,22 +31,17 @@ func (l *line) arithmetic(x syntax.ArithmExpr, at frame, s state) state {
 }
 
 func onlyNumbers(x syntax.ArithmExpr, s state, assigned *[]string) bool {
-	target := func(x syntax.ArithmExpr) bool {
-		word, ok := x.(*syntax.Word)
-		if ok = ok && syntax.ValidName(word.Lit()); ok {
-			*assigned = append(*assigned, word.Lit())
-		}
-		return ok
+	if name, assigns := targetOf(x); assigns && name == "" {
+		return false
+	} else if assigns {
+		*assigned = append(*assigned, name)
 	}
 	switch n := x.(type) {
 	case *syntax.ParenArithm:
 		return onlyNumbers(n.X, s, assigned)
 	case *syntax.UnaryArithm:
-		return onlyNumbers(n.X, s, assigned) && (n.Op != syntax.Inc && n.Op != syntax.Dec || target(n.X))
+		return onlyNumbers(n.X, s, assigned)
 	case *syntax.BinaryArithm:
-		if isAssignment(n.Op) && !target(n.X) {
-			return false
-		}
 		return (n.Op == syntax.Assgn || onlyNumbers(n.X, s, assigned)) && onlyNumbers(n.Y, s, assigned)
 	case *syntax.Word:
 		return arithmeticValue(n, s).numeric()
@@ -54,8 +49,19 @@ func onlyNumbers(x syntax.ArithmExpr, s state, assigned *[]string) bool {
 	return false
 }
 
-func isAssignment(op syntax.BinAritOperator) bool {
-	return strings.HasSuffix(op.String(), "=") && !listed("== != <= >=", op.String())
+// targetOf returns the variable that an arithmetic operator assigns. The name is empty if it is not a plain one.
+func targetOf(node syntax.Node) (name string, assigns bool) {
+	var target syntax.ArithmExpr
+	switch n := node.(type) {
+	case *syntax.UnaryArithm:
+		target, assigns = n.X, n.Op == syntax.Inc || n.Op == syntax.Dec
+	case *syntax.BinaryArithm:
+		target, assigns = n.X, strings.HasSuffix(n.Op.String(), "=") && !listed("== != <= >=", n.Op.String())
+	}
+	if word, ok := target.(*syntax.Word); assigns && ok && syntax.ValidName(word.Lit()) {
+		name = word.Lit()
+	}
+	return name, assigns
 }
 
 // arithmeticValue is the value of a word in an expression.

@@ -40,25 +40,6 @@ func (h hints) with(name string, patterns ...Pattern) hints {
 	return all
 }
 
-// filledBy has the hints after a command. Some builtins fill a variable with their input or output, which may be any text.
-func (h hints) filledBy(command string, args []value) hints {
-	last := ""
-	if len(args) > 0 {
-		last = args[len(args)-1].text
-	}
-	switch {
-	case command == "read" && !syntax.ValidName(last):
-		return h.with("REPLY", gap)
-	case listed("mapfile readarray", command) && syntax.ValidName(last):
-		return h.with(last, gap)
-	case listed("mapfile readarray", command):
-		return h.with("MAPFILE", gap)
-	case command == "printf" && len(args) > 1 && args[0].text == "-v":
-		return h.with(args[1].text, gap)
-	}
-	return h
-}
-
 // withoutArguments drops the hints of $1 and the following.
 func (h hints) withoutArguments() hints {
 	h = maps.Clone(h)

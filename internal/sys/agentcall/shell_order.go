@@ -10,6 +10,12 @@ import (
 // The parser follows the redirections of a statement before its command. For a simple command, bash expands the
 // words first, and also assigns first if there is no command. So neither side is sure of what the other changes.
 
+// bashBuiltins are all the commands that bash runs itself.
+const bashBuiltins = `. : [ alias bg bind break builtin caller cd command compgen complete compopt continue declare dirs
+	disown echo enable eval exec exit export false fc fg getopts hash help history jobs kill let local logout mapfile
+	popd printf pushd pwd read readarray readonly return set shift shopt source suspend test times trap true type
+	typeset ulimit umask unalias unset wait`
+
 // functionCall is the call of a function that is being followed.
 type functionCall struct {
 	body     *syntax.Stmt
@@ -26,17 +32,18 @@ func (l *line) redirected(n *syntax.Stmt, at frame, s state) (frame, state) {
 	if _, declares := n.Cmd.(*syntax.DeclClause); len(n.Redirs) == 0 || !isCall && !declares {
 		return l.redirections(n, at, s)
 	}
-	assigned := l.assignedWithin(n.Cmd)
-	visible := assigned // to the redirections
-	if isCall {
+	assigned, forks := l.assignedWithin(n.Cmd), false
+	before := l.withUnknown(assigned, at, s)
+	if isCall && len(call.Assigns) > 0 {
+		var runs bool
 		assigned = slices.Concat(assigned, namesOf(call.Assigns))
-		if !slices.ContainsFunc(call.Args, func(word *syntax.Word) bool { return alwaysStays(word, at) }) {
-			visible = assigned
+		if runs, forks = l.commandOf(call, at, before); !runs {
+			before = l.withUnknown(namesOf(call.Assigns), at, before)
 		}
 	}
-	before, abandoned := l.withUnknown(visible, at, s), len(l.abandoned)
+	abandoned := len(l.abandoned)
 	inner, after := l.redirections(n, at, before)
-	if len(assigned) > 0 {
+	if len(assigned) > 0 && !forks {
 		l.halfAssigned(abandoned, assigned)
 	}
 	inner.hidesInput = at.file != nil && inner.file != at.file || at.input != nil && inner.input != at.input
@@ -63,9 +70,25 @@ func (l *line) redirectedFunction(n *syntax.Stmt, at frame, s state) (frame, sta
 	return inner, after
 }
 
-// alwaysStays reports whether the expansion of a word surely leaves a word.
-func alwaysStays(word *syntax.Word, at frame) bool {
-	return !strings.ContainsAny(at.source(word), "$`{")
+// commandOf reports whether a call's words surely leave a command, and whether that is surely a program.
+// Bash expands the redirections of a program in the new process, where an error leaves the shell as it is.
+func (l *line) commandOf(call *syntax.CallExpr, at frame, s state) (runs, forks bool) {
+	for i, word := range call.Args {
+		runs, forks = true, i == 0 && !s.doubtful()
+		for _, way := range l.expansions([]*syntax.Word{word}, at, s) {
+			runs = runs && slices.ContainsFunc(way.words, func(v value) bool { return !v.splits })
+			forks = forks && runs && s.isProgram(way.words[0])
+		}
+		if runs {
+			return true, forks
+		}
+	}
+	return false, false
+}
+
+func (s state) isProgram(name value) bool {
+	return name.is == exact && s.functions[name.text] == nil && !listed(bashBuiltins, name.text) &&
+		!strings.HasPrefix(name.text, "%") // it names a job
 }
 
 // withUnknown is the state in which some variables may have been assigned any value.
@@ -80,11 +103,6 @@ func (l *line) withUnknown(names []string, at frame, s state) state {
 
 // assignedWithin lists the variables that the expansion of a command's words assigns by name.
 func (l *line) assignedWithin(command syntax.Command) (names []string) {
-	add := func(target syntax.ArithmExpr) {
-		if word, ok := target.(*syntax.Word); ok && syntax.ValidName(word.Lit()) {
-			names = append(names, word.Lit())
-		}
-	}
 	syntax.Walk(command, func(node syntax.Node) bool {
 		switch n := node.(type) {
 		case *syntax.CmdSubst, *syntax.ProcSubst: // what a subshell assigns does not last
@@ -93,13 +111,9 @@ func (l *line) assignedWithin(command syntax.Command) (names []string) {
 			if n.Param != nil && n.Exp != nil && listed("= :=", n.Exp.Op.String()) {
 				names = append(names, n.Param.Value)
 			}
-		case *syntax.BinaryArithm:
-			if isAssignment(n.Op) {
-				add(n.X)
-			}
-		case *syntax.UnaryArithm:
-			if n.Op == syntax.Inc || n.Op == syntax.Dec {
-				add(n.X)
+		default:
+			if name, _ := targetOf(node); name != "" {
+				names = append(names, name)
 			}
 		}
 		return l.spend(1)

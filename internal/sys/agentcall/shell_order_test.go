@@ -1,6 +1,7 @@
 package agentcall
 
 import (
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +17,8 @@ var reordering = []string{
 	"f() { local y=$((x=2)) <<<$((1/0)); x=a; }; f",
 	"{ y=$(reads t0_) <<<b; } <<<a", "{ : $(reads t0_) <a; } <<<a",
 	"f() { :; } <<<$(ok t0_ $x); x=b f", "f() { :; } <<<$(ok t0_ $1); f b", "f() { reads t0_; } <<E\n$x\nE\nx=b f",
+	"x=b ok t0_ <<<$((1/0))", "STEER=b ok t0_ $((x=2)) <$((1/0))", "c=ok; x=b $c t0_ <<<$(ok t0_ $x)",
+	"e=; x=b $e : <<<$((1/0))", "n=1; x=b $((n=0)) <$((1/n))", "x=b $(:) <<<$(ok t0_ $x)", "x=b $(echo :) ok <$((1/0))",
 	"n=1; : <<<$((n=2)); ok t0_ $n", `f() { :; } <<<$(eval 'ok t0_ $'1); f b`, "f() { :; } <<<$(ok t0_); STEER=b f",
 }
 
@@ -34,6 +37,18 @@ func TestPartsHoldInEitherOrderOfWordsAndRedirections(t *testing.T) {
 	})
 }
 
+func TestNoBuiltinOfBashCountsAsAProgram(t *testing.T) {
+	builtins, err := exec.Command("bash", "-c", "compgen -b").Output()
+	if err != nil {
+		t.Skipf("there is no bash: %v", err)
+	}
+	for name := range strings.FieldsSeq(string(builtins) + " %1") {
+		if startIn("/").isProgram(value{text: name}) {
+			t.Errorf("%s counts as a program", name)
+		}
+	}
+}
+
 func TestATextIsNoNumberBecauseItsCommandOrARedirectionAssignsOne(t *testing.T) {
 	for _, text := range []string{`a; n=1; n='a[$(b)]' <<<$((n))`, `n='a[$(b)]'; echo $((n)) <<<$((n=1))`} {
 		if parts := shellParts(text, t.TempDir()); !opaque(parts) {
@@ -47,7 +62,8 @@ func TestOnlyWhatACommandAssignsBecomesUnknown(t *testing.T) {
 		"x=1; y=1; y=2 : <<<$((1/0))\nb $x $y": "|y=2 : <<$((1/0))\n; ?y=2 b 1 '$y'",
 		"x=1; CI=1 y=$((1/0)) a\nb $x":         "?y=$((1/0)) a; ?b 1",
 		"x=1; x=2 {,} <<<$(b $x)":              "?b '$x'; ?|x=2 '{,}' <<$(b $x)\n",
-		"y=1; y=2 a <$((08))\nb $y":            "?read W/$((08)); y=2 a; ?b '$y'",
+		"y=1; y=2 pwd <$((08))\nb $y":          "?read W/$((08)); y=2 pwd; ?b '$y'",
+		"y=1; y=2 a <$((08))\nb $y":            "?read W/$((08)); y=2 a; b 1",
 		"IFS=a 2>&1":                           "?IFS=a",
 	})
 }
@@ -97,6 +113,7 @@ func TestOrdinaryCommandsWithRedirectionsAreFollowed(t *testing.T) {
 		`out=$(a) 2>"$(pwd)/log"`, `out=$(a) 2> >(tee log)`, `i=0; echo "step $((i+=1))" >>"$(pwd)/log"`,
 		`log=out; f() { echo "$1"; } >>"$log"; f a`, `f() { a; } >log; A=1 f`,
 		`log=out; f() { a "$1"; } >>"$log"; CI=1 f b`, `f() { a; } 2> >(awk '{print $1}'); f`, "f() { cat; } <<'E'\n$1\nE\nf",
+		`t=./run.sh; GIT_DIR=x "$t" <<<"$(a)"`, `e=; CI=1 $e a <<<$(b)`, `n=$?; LC_ALL=C cat <<<$((8/n))`,
 		`i=0; echo $((i++)) > >(tee log)`, `i=0; echo $((i+=1)) >log; sleep $i`,
 	} {
 		text := command + "\nb"

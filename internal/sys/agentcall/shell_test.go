@@ -114,7 +114,7 @@ func TestOnlyWhatDependsOnTheUnknownIsOpaque(t *testing.T) {
 		`x=1; a | x=2; b $x`:               "a; ?b '$x'",
 		`x=1; while a; do b $x; x=2; done`: "a; ?b '$x'",
 		`x=1; read x; a $x`:                "read x; ?a '$x'",
-		`x=1; printf -v x 2; a $x`:         "?printf -v x 2; ?a 1",
+		`x=1; printf -v x 2; a $x`:         "?printf -v x 2; ?a '$x'",
 		`x='git push'; $x`:                 "?git push",
 		`x=a/b; c $x:h`:                    "?c '$x:h'",
 		"x=a/b; c $x:\\\nh":                "?c '$x:h'",

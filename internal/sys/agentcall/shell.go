@@ -54,7 +54,6 @@ type frame struct {
 	file       *value   // the file on its standard input
 	inputs     []string // the paths that this file may have, or the files that are printed into its standard input
 	piped      bool     // it reads another command's output
-	hidesInput bool     // it redirects its input, but the substitutions in its words may still read the outer one
 	printed    []string // the files that cat or < prints into its pipe, here-document or arguments
 	wrapped    bool     // another command runs it
 	posix      bool     // the shell may be dash
@@ -67,6 +66,9 @@ type frame struct {
 	depth      int
 
 	called functionCall // the innermost one
+	// unredirected is the frame without the command's own redirections, if those replace an input.
+	// The substitutions in its words read that input in bash, and may read the new one in zsh.
+	unredirected *frame
 }
 
 func (f frame) source(n syntax.Node) string {

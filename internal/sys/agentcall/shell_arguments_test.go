@@ -20,6 +20,31 @@ func TestShiftDropsKnownArguments(t *testing.T) {
 	})
 }
 
+func TestArgumentsThatAShellCountsDifferentlyAreNotKnown(t *testing.T) {
+	inEachShell(t, func(t *testing.T, shell []string, s scratch, _ *generator) {
+		for _, text := range []string{
+			`f() { shift; "$@"; }; x='q ok t0_'; f "$=x" no`, `f() { "$2" "$3"; }; x='q ok t0_'; f "$^=x" no a`,
+			`f() { shift; "$@"; }; g() { f "$~@" no; }; g q ok t0_`,
+			`f() { for 2 in no; do :; done; shift; "$@"; }; f q ok t0_`, `f() { for 1 in no; do :; done; "$@"; }; f ok t0_`,
+		} {
+			parts := shellParts(text, s.work)
+			commands, _ := s.run(t, shell, text)
+			for _, c := range commands {
+				if !slices.ContainsFunc(parts, func(p Part) bool { return explains(p, c) }) {
+					t.Errorf("%q runs %q, and its parts are %s", text, c, summary(parts, s.work))
+				}
+			}
+		}
+	})
+}
+
+func TestShiftMovesTheHintsOfArguments(t *testing.T) {
+	got := hinted(t, `f() { shift; : >"$1"; }; f "$(a).txt" "$(a).md"`, t.TempDir())
+	if !slices.Equal(got, []Pattern{gap + ".md"}) {
+		t.Errorf("the hints are %q", got)
+	}
+}
+
 func TestAFunctionThatRunsAnUnknownCommandMayRunItsArguments(t *testing.T) {
 	for body, may := range map[string]bool{
 		`"${@:2}"`: true, `eval "$*"`: true, `shift $n; nice "$@"`: true, `echo "$@"`: false, `a "$UNKNOWN"`: false,

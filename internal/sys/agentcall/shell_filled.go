@@ -1,6 +1,7 @@
 package agentcall
 
 import (
+	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
@@ -24,37 +25,42 @@ func (l *line) filledBy(command string, args []value, s state) state {
 		s = l.withAnyText(readOptions(args, "", "-c -C -d -n -O -s -u").rest, "MAPFILE", s)
 	case "printf":
 		o := readOptions(args, "", "-v")
-		if name, ok := o.get("-v"); ok && len(o.rest) > 0 {
-			s = s.withFilled(name, s.hints.ofFormat(o.rest[0], o.rest[1:])...)
+		if target, ok := o.get("-v"); ok && len(o.rest) > 0 {
+			s = s.withPrinted(target, o.rest)
 		}
 	}
 	return s
 }
 
-// withAnyText gives any text to some variables, or to the builtin's own if none is named.
-func (l *line) withAnyText(names []value, own string, s state) state {
-	if len(names) == 0 {
-		names = exactly(own)
+// withAnyText adds the hint that some variables may have any text, or the builtin's own if none is named.
+// An exact value stays, because zsh has no mapfile. [line.overwrite] forgets those of read.
+func (l *line) withAnyText(targets []value, own string, s state) state {
+	if len(targets) == 0 {
+		targets = exactly(own)
 	}
-	for _, name := range names {
-		if l.spend(s.size() + len(s.hints)) {
-			s = s.withFilled(name, gap)
+	for _, target := range targets {
+		if name, _, _ := strings.Cut(target.text, "["); syntax.ValidName(name) && l.spend(len(s.hints)) {
+			s.hints = s.hints.with(name, gap)
 		}
 	}
 	return s
 }
 
-// withFilled makes a variable unknown but for some patterns. Those of one element say nothing of the whole.
-func (s state) withFilled(target value, patterns ...Pattern) state {
+// withPrinted is the state after printf -v. The variable keeps its earlier hints too, because dash lacks that option.
+func (s state) withPrinted(target value, args []value) state {
 	name, _, isElement := strings.Cut(target.text, "[")
 	if !syntax.ValidName(name) {
 		return s
-	} else if isElement {
-		patterns = []Pattern{gap}
 	}
-	if old := s.lookup(name); old.is < produced || old.scratch {
-		s = s.with(name, value{is: foreign})
+	patterns := []Pattern{gap}
+	if !isElement {
+		patterns = fewPatterns(slices.Concat(s.hints[name], s.hints.ofFormat(args[0], args[1:])))
 	}
+	v := value{is: foreign}
+	if allExact(args) && len(patterns) == 1 && patterns[0].Known() {
+		v = value{text: string(patterns[0])}
+	}
+	s = s.with(name, v)
 	s.hints = s.hints.with(name, patterns...)
 	return s
 }

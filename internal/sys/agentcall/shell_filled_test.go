@@ -11,6 +11,9 @@ func hinted(t *testing.T, text, dir string) []Pattern {
 	t.Helper()
 	for _, p := range slices.Backward(shellParts(text, dir)) {
 		if p.about.Kind == Edit {
+			if p.about.Target == "" { // the name is exact
+				return []Pattern{Pattern(strings.TrimPrefix(p.Paths[0], realDir(dir)+"/"))}
+			}
 			return Patterns(p, p.about.Target)
 		}
 	}
@@ -31,7 +34,7 @@ func TestTheHintsOfAFilledVariableCoverWhatShellsPutInIt(t *testing.T) {
 			`printf -v f "$(echo %s)" a`: "f", `printf -v f %s "a$f"`: "f", `printf -v 'f[1]' %s a`: "f",
 			`printf -v f a b`: "f",
 		} {
-			line, word := "f=old; "+command, `"$`+variable+`"`
+			line, word := "f=old; "+command, `"${`+variable+`[*]}"`
 			commands, _ := s.run(t, shell, line+"; ok "+word)
 			if len(commands) == 0 || commands[0].words[1] == "" || commands[0].words[1] == "old" { // the shell has refused it
 				continue
@@ -48,12 +51,20 @@ func TestTheHintsOfAFilledVariableCoverWhatShellsPutInIt(t *testing.T) {
 	})
 }
 
+func TestAVariableThatMayKeepItsValueIsStillSpelledOut(t *testing.T) {
+	expectParts(t, map[string]string{
+		`f=a; mapfile f; b $f`:         "mapfile f; ?b a",
+		`f=a; printf -v f %s $f; b $f`: "?printf -v f %s a; ?b a",
+		`printf -v f %s "$PATH"; b $f`: "?printf -v f %s '$PATH'; ?b '$f'",
+	})
+}
+
 func TestAFormatKeepsItsTextInTheHints(t *testing.T) {
 	shown := strings.NewReplacer(gap, "*", numberGap, "#")
 	for command, want := range map[string]string{
 		`printf -v f %s/%s.md a b`: "a/b.md", `printf -v f run%02d%% 1`: "run#%", `printf -v f a%s.md`: "a.md",
 		`printf -v f a%s.md b c`: "ab*.md", `printf -v f a%q.md b`: "a*.md", `printf -v f '%(%F)T.md'`: "#.md",
-		`printf -v f 'a\n'`: "*", `f=a; printf -v 'f[1]' b`: "*", `f=$(a).x; mapfile -d f`: "*.x", `f=a; read -r -p f g`: "*",
+		`printf -v f 'a\n'`: "*", `f=a; printf -v f b`: "a b", `f=a; printf -v 'f[1]' b`: "*", `f=$(a).x; mapfile -d f`: "*.x", `f=a; read -r -p f g`: "*",
 		`f=$(mktemp); printf -v f a`: "a",
 	} {
 		var got []string

@@ -195,7 +195,7 @@ func (l *line) loop(n *syntax.ForClause, at frame, s state) state {
 		})
 	}
 	over, ok := n.Loop.(*syntax.WordIter)
-	if !ok || n.Select || over.Name == nil {
+	if !ok || n.Select || over.Name == nil || !syntax.ValidName(over.Name.Value) {
 		return l.unfollowed(n, at, s)
 	}
 	if !over.InPos.IsValid() { // it goes through "$@"

@@ -24,7 +24,7 @@ type functionCall struct {
 
 // redirected is [line.redirections] for a statement whose command may be expanded before them.
 func (l *line) redirected(n *syntax.Stmt, at frame, s state) (frame, state) {
-	at.hidesInput = false
+	at.unredirected = nil
 	if n == at.called.body && len(n.Redirs) > 0 {
 		return l.redirectedFunction(n, at, s)
 	}
@@ -32,7 +32,7 @@ func (l *line) redirected(n *syntax.Stmt, at frame, s state) (frame, state) {
 	if _, declares := n.Cmd.(*syntax.DeclClause); len(n.Redirs) == 0 || !isCall && !declares {
 		return l.redirections(n, at, s)
 	}
-	assigned, forks := l.assignedWithin(n.Cmd), false
+	assigned, forks := l.assignedWithin(n.Cmd, s), false
 	before := l.withUnknown(assigned, at, s)
 	if isCall && len(call.Assigns) > 0 {
 		var runs bool
@@ -46,7 +46,9 @@ func (l *line) redirected(n *syntax.Stmt, at frame, s state) (frame, state) {
 	if len(assigned) > 0 && !forks {
 		l.halfAssigned(abandoned, assigned)
 	}
-	inner.hidesInput = at.file != nil && inner.file != at.file || at.input != nil && inner.input != at.input
+	if at.file != nil && inner.file != at.file || at.input != nil && inner.input != at.input {
+		inner.unredirected = new(at)
+	}
 	if after.equal(before) {
 		return inner, s
 	}
@@ -68,6 +70,25 @@ func (l *line) redirectedFunction(n *syntax.Stmt, at frame, s state) (frame, sta
 		inner.input.is = max(inner.input.is, without.input.is, produced)
 	}
 	return inner, after
+}
+
+// ofSubstitutions is the frame of the substitutions in a command's words. If they may read either of two inputs,
+// they get the text and the files of both, as an input that is not exact.
+func (f frame) ofSubstitutions() frame {
+	if f.unredirected == nil {
+		return f
+	}
+	var text *value
+	for _, input := range []*value{f.unredirected.input, f.input} {
+		if input != nil && text == nil {
+			text = &value{text: input.text, is: max(input.is, produced)}
+		} else if input != nil {
+			text = &value{text: text.text + "\n" + input.text, is: max(text.is, input.is)}
+		}
+	}
+	either := f.reading(text)
+	either.inputs = slices.Concat(f.unredirected.inputs, f.inputs)
+	return either
 }
 
 // commandOf reports whether a call's words surely leave a command, and whether that is surely a program.
@@ -102,14 +123,16 @@ func (l *line) withUnknown(names []string, at frame, s state) state {
 }
 
 // assignedWithin lists the variables that the expansion of a command's words assigns by name.
-func (l *line) assignedWithin(command syntax.Command) (names []string) {
+func (l *line) assignedWithin(command syntax.Command, s state) (names []string) {
 	syntax.Walk(command, func(node syntax.Node) bool {
 		switch n := node.(type) {
 		case *syntax.CmdSubst, *syntax.ProcSubst: // what a subshell assigns does not last
 			return false
 		case *syntax.ParamExp:
 			if n.Param != nil && n.Exp != nil && listed("= :=", n.Exp.Op.String()) {
-				names = append(names, n.Param.Value)
+				if v := s.lookup(n.Param.Value); v.is != exact || v.text == "" || n.Index != nil {
+					names = append(names, n.Param.Value)
+				}
 			}
 		default:
 			if name, _ := targetOf(node); name != "" {

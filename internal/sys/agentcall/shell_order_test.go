@@ -80,7 +80,7 @@ func TestAFunctionsRedirectionHasTheReadingOfBashAndAnUnknownOne(t *testing.T) {
 }
 
 func TestARedirectionIsNotSureOfWhatItsCommandAssigns(t *testing.T) {
-	for _, text := range []string{`i=0; echo $((i+=1)) >out$i`, `x=a; : ${x:=b} >out$x`, `i=0; export y=$((++i)) >out$i`,
+	for _, text := range []string{`i=0; echo $((i+=1)) >out$i`, `x=; : ${x:=b} >out$x`, `x=a; : ${x[1]:=b} >out$x`, `i=0; export y=$((++i)) >out$i`,
 		`i=1; : $((i--)) >out$i`} {
 		for _, p := range shellParts(text, t.TempDir()) {
 			if p.about.Kind == Edit && !p.Opaque {
@@ -102,6 +102,23 @@ func TestASubstitutionMayReadTheInputThatItsCommandRedirects(t *testing.T) {
 			t.Errorf("%q has the parts %s", text, summary(parts, "/W"))
 		}
 	}
+}
+
+func TestAShellInASubstitutionMayRunEitherInput(t *testing.T) {
+	for text, commands := range map[string]string{
+		"{ x=$(sh) <<<a; } <<<b": "a b", "{ x=$(sh) <<<a; } </dev/null": "a", "{ x=$(sh) </dev/null; } <<<b": "b",
+	} {
+		parts := shellParts(text, t.TempDir())
+		for name := range strings.FieldsSeq(commands) {
+			if !slices.ContainsFunc(parts, func(p Part) bool { return p.Opaque && slices.Equal(p.Words, []string{name}) }) {
+				t.Errorf("%q has the parts %s", text, summary(parts, "/W"))
+			}
+		}
+	}
+}
+
+func TestADefaultIsNotAssignedToAVariableThatHasAText(t *testing.T) {
+	expectParts(t, map[string]string{`f=a; b ${f:=c} <$f`: "read W/a; ?'${f:=c}'; ?b '${f:=c}'"})
 }
 
 func TestOrdinaryCommandsWithRedirectionsAreFollowed(t *testing.T) {

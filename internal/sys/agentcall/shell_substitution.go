@@ -11,10 +11,7 @@ import (
 // prepare follows what the expansion of a node runs or assigns. Afterwards its words can be expanded
 // any number of times.
 func (l *line) prepare(node syntax.Node, at frame, s state) state {
-	inner := at
-	if at.hidesInput {
-		inner = at.reading(nil)
-	}
+	inner := at.ofSubstitutions()
 	inner.pathsFrom, inner.shared = nil, true
 	syntax.Walk(node, func(node syntax.Node) bool {
 		if part, ok := node.(syntax.WordPart); ok && !l.spend(1+len(at.source(part))/stepWork) {

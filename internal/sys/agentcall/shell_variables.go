@@ -258,7 +258,11 @@ func (s state) shifted(args []value) state {
 	}
 	words, known := s.arguments()
 	if n, err := strconv.Atoi(count.text); err == nil && known && smallNumber.MatchString(count.text) && count.is == exact && n <= len(words) {
-		return s.withArguments(words[n:])
+		after := s.withArguments(words[n:])
+		for i, word := range words[n:] { // one that is not exact is spelled with its old number
+			after.hints = after.hints.with(strconv.Itoa(i+1), s.hints.patterns(word)...)
+		}
+		return after
 	}
 	return s.withoutArguments()
 }

@@ -117,7 +117,7 @@ func (w *spelling) literal(text, escaped, rest string) {
 			}
 		default:
 			if b == '$' && zshDollar.MatchString(start(text[i+1:])+start(rest)) {
-				w.is = foreign
+				w.is, w.splits = foreign, true // "$=x" splits even in quotes
 			}
 			w.chars = append(w.chars, char{b, bare})
 		}

@@ -90,6 +90,7 @@ var oddCommand = lazyregexp.New(`^([{!%]|[^\s"'$/=]+=)`)
 func (s state) after(assignments []*syntax.Assign, before state) state {
 	names := namesOf(assignments)
 	s.environment = possibleSettings(s.environment, before.environment)
+	s.hints = s.hints.restored(before.hints, names)
 	return s.without(func(name string) bool { return slices.Contains(names, name) })
 }
 

@@ -281,11 +281,13 @@ func (s state) returned(caller state, local []string) state {
 	if len(local) > 0 {
 		s = s.without(func(name string) bool { return slices.Contains(local, name) })
 		s.environment = possibleSettings(s.environment, caller.environment)
+		s.hints = s.hints.restored(caller.hints, local)
 	}
 	s = s.withoutArguments()
 	if outer, known := caller.arguments(); known && !s.doubtful() {
 		s = s.withArguments(outer)
 	}
+	s.hints = s.hints.withArgumentsOf(caller.hints, 0)
 	return s
 }
 

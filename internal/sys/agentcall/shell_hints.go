@@ -5,6 +5,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
@@ -45,6 +46,29 @@ func (h hints) withoutArguments() hints {
 	h = maps.Clone(h)
 	maps.DeleteFunc(h, func(name string, _ []Pattern) bool { return isPositional(name) })
 	return h
+}
+
+// restored has the hints after a scope in which some variables may have been local. These may have their outer values again.
+func (h hints) restored(outer hints, names []string) hints {
+	h = maps.Clone(h)
+	for _, name := range names {
+		if _, assigned := h[name]; assigned {
+			h[name] = fewPatterns(slices.Concat(h[name], outer.ofVariable(name)))
+		}
+	}
+	return h
+}
+
+// withArgumentsOf has the hints of $1 and the following from elsewhere, without the first few.
+func (h hints) withArgumentsOf(other hints, dropped int) hints {
+	all := hints{}
+	maps.Copy(all, h.withoutArguments())
+	for name, patterns := range other {
+		if n, err := strconv.Atoi(name); err == nil && n > dropped {
+			all[strconv.Itoa(n-dropped)] = patterns
+		}
+	}
+	return all
 }
 
 // or has the patterns of two ways through a line.

@@ -259,9 +259,7 @@ func (s state) shifted(args []value) state {
 	words, known := s.arguments()
 	if n, err := strconv.Atoi(count.text); err == nil && known && smallNumber.MatchString(count.text) && count.is == exact && n <= len(words) {
 		after := s.withArguments(words[n:])
-		for i, word := range words[n:] { // one that is not exact is spelled with its old number
-			after.hints = after.hints.with(strconv.Itoa(i+1), s.hints.patterns(word)...)
-		}
+		after.hints = after.hints.withArgumentsOf(s.hints, n)
 		return after
 	}
 	return s.withoutArguments()

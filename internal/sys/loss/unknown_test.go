@@ -48,6 +48,8 @@ func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
 			`f=notes.txt; make > ${f:r}.md`, `f=a/notes.c; cp clean.go "$f:t:r.md"`, `f=notes.md/a/b; make > "${f:h:h:a}"`,
 			`make >! notes.md; ls`, `make 2>!notes.md`, `make &>! "$NOTES"`, `make >&! notes.md|cat`,
 			`printf -vf '%s.md' notes; make > "$f"`, `f=clean.go; n=no; printf -v f -- '%stes%s.md' $n; make > "$f"`,
+			`f=notes.md; log() { local f=$1; echo "$f"; }; log hi; make > "$f"`, `f=notes.md; log() { :; }; f=x log; make > "$f"`,
+			`log() { local NOTES=x; }; log; make > "$NOTES"`, `log() { . env.sh; }; save() { log a; make > "$1"; }; save notes.md`,
 			`make > "notes$NONE.md"`, `make > "notes${NONE:+-x}.md"`,
 			`f=notes.txt; . env.sh; make > "${f%.*}.md"`, `find . -name 'no*.md' -exec cp clean.go {} \;`,
 		},

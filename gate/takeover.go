@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/proof"
 )
 
 var errTakenOver = machine.Refuse(CodeTakenOver, "use the result of the later call", "a later, identical call has taken over its decision")
@@ -109,6 +110,9 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 	if err != nil {
 		return h, 0, err
 	}
+	if err := g.checkRecovery(ctx, key); err != nil {
+		return h, 0, err
+	}
 	answer, err := g.act(ctx, string(takeover.KindHold), takeover.HoldBody{Key: key, Attempt: c.ID, TimeoutMS: c.rule.Timeout.Milliseconds()})
 	if err == nil {
 		err = canon.Unmarshal(answer.Result, &h)
@@ -128,6 +132,21 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 		return h, c.rule.Timeout, nil
 	}
 	return h, min(c.rule.Timeout, time.Duration(h.Expires-answer.StampMS)*time.Millisecond), nil
+}
+
+// checkRecovery refuses to retry a voided call while the client has not accepted the recovery. The cluster tells only
+// one retry that the call may have run, and the client would discard that response. Other errors are left to gate.hold.
+func (g *Gate) checkRecovery(ctx context.Context, key string) error {
+	ctx, cancel := context.WithTimeout(ctx, attemptTime)
+	defer cancel()
+	h, err := client.Query(ctx, g.cfg.Client, takeover.QueryHeld, takeover.HeldParams{Key: key}, client.Stale())
+	if err != nil || h.State != takeover.Void {
+		return nil
+	}
+	if _, _, err := g.cfg.Client.ProveEvent(ctx, h.Since); client.CodeOf(err) == proof.CodeRecovered {
+		return err
+	}
+	return nil
 }
 
 // adopt proposes a held call, or checks that an earlier attempt has proposed exactly this.

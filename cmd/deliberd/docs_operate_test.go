@@ -108,6 +108,11 @@ func TestACallThatWaitsDuringARecoveryEnds(t *testing.T) {
 	wantGuideOutput(t, "cmd/deliberd/testdata/pages/waiting-call.md", "(recovery_not_accepted)")
 }
 
+func TestARetryLearnsThatItsCallIsVoidedOnceTheRecoveryIsAccepted(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "cmd/deliberd/testdata/pages/voided-call.md", "its outcome is unknown (voided)")
+}
+
 func TestTheCommandsOfTheDeploymentGuideWork(t *testing.T) {
 	t.Parallel()
 	out := follow(t, "docs/reference/deployment.md", "cmd/deliberd/testdata/pages/await-moved.md")

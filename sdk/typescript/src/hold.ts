@@ -107,8 +107,18 @@ export class Attempt {
     return stamps?.length === 1 && stamps[0] === 0 ? call : undefined;
   }
 
+  /** The cluster tells only one retry that a voided call may have run, so that retry must be able to verify it. */
+  async #checkRecovery(): Promise<void> {
+    const voidedSince = ({ state, since }: GateHoldResult) => (state === "voided" ? since : undefined);
+    // Older nodes do not have this query.
+    const [leaf, ...others] =
+      (await this.caller.canvass("gate.held", { key: this.key }, voidedSince).catch(ignoreRefusal)) ?? [];
+    if (leaf !== undefined && !others.length) await this.caller.prove({ leaf }).catch(ignoreRefusal);
+  }
+
   async #hold(): Promise<Answer<GateHoldResult>> {
     const { key, id, question } = this;
+    await this.#checkRecovery();
     const held = await this.#act<GateHoldResult>("gate.hold", {
       key,
       attempt: id,

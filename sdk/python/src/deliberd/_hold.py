@@ -90,7 +90,19 @@ class Attempt:
                 return calls[0]
         return None
 
+    async def _check_recovery(self) -> None:
+        """The cluster tells only one retry that a voided call may have run, so that retry must be able to verify it."""
+
+        def voided_since(hold: Json) -> int | None:
+            return int(hold["since"]) if hold["state"] == "voided" else None
+
+        with suppress(RefusedError):  # older nodes do not have this query
+            since, *others = await self.session.canvass("gate.held", {"key": self.key}, voided_since)
+            if since is not None and not others:
+                await self.session.prove({"leaf": since})
+
     async def _hold(self) -> Answer[Any]:
+        await self._check_recovery()
         held = await self._act("gate.hold", {"key": self.key, "attempt": self.id, "timeout_ms": self.question.terms["timeoutMs"]})
         if held.result["attempt"] != self.id:
             raise _taken_over()

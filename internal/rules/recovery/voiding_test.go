@@ -59,6 +59,21 @@ func (w *world) recordAfterAnHour() *recovery.Record {
 	return w.signed([]*recovery.Report{w.report(0, c, late), w.report(1, c, late)})
 }
 
+func TestARetrySeesAVoidedHoldThatHasJustExpired(t *testing.T) {
+	t.Parallel()
+	w := withOpenRequest(t, feature.RecoveryFirst)
+	w.do("bot", "gate.hold", takeover.HoldBody{Key: callKey, Attempt: actionAt(w.now() + 1), TimeoutMS: minute})
+	w.ask(nil, 0)
+	c, late := w.certify(0, w.head()), func(c *recovery.Closing) { c.Stamp += minute + minute/2 }
+	must(w.recover(w.signed([]*recovery.Report{w.report(0, c, late), w.report(1, c, late)})))
+	w.tick()
+	var h takeover.Hold
+	w.ok(json.Unmarshal(must(w.fsm.Query(w.tx, "gate.held", "bot", canon.MustMarshal(object{"key": callKey}))), &h))
+	if h.State != takeover.Void || h.Expires > w.now() {
+		t.Errorf("at %d, a retry finds %+v", w.now(), h)
+	}
+}
+
 func TestALongOutageDoesNotHideThatACallMayHaveRun(t *testing.T) {
 	t.Parallel()
 	w := withOpenRequest(t, feature.RecoveryFirst)

@@ -132,7 +132,7 @@ func (s *step) held(p HeldParams) (Hold, error) {
 	switch {
 	case err != nil:
 		return Hold{}, err
-	case h == nil || s.Now >= h.Expires:
+	case h == nil || s.Now >= h.Expires && h.State != Void: // gate.hold takes a voided one over even then
 		return Hold{}, machine.Refuse(machine.CodeNotFound, "start the call with gate.hold", "%s holds no call with this key", s.Actor)
 	}
 	return *h, nil

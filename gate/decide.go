@@ -202,7 +202,7 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 		}
 		switch {
 		case !due:
-		case p.Proof != nil, p.recovered, errors.Is(err, errTakenOver), client.CodeOf(err) == CodeVoided:
+		case p.Proof != nil, p.recovered, errors.Is(err, errTakenOver):
 			return err
 		case g.keyRevoked(ctx, err):
 			return err

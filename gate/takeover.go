@@ -20,6 +20,9 @@ var errTakenOver = machine.Refuse(CodeTakenOver, "use the result of the later ca
 // decideWithTakeover is [Gate.decide] for a call that continues the decision of an earlier
 // attempt, if there is one, and leaves its own open for a later attempt.
 func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) (*Decision, error) {
+	if err := g.checkRecovery(ctx, c); err != nil {
+		return nil, err
+	}
 	// A cancellation between the hold and the proposal would leave one without the other.
 	lasting, stop := outlast(ctx)
 	defer stop()
@@ -110,9 +113,6 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 	if err != nil {
 		return h, 0, err
 	}
-	if err := g.checkRecovery(ctx, key); err != nil {
-		return h, 0, err
-	}
 	answer, err := g.act(ctx, string(takeover.KindHold), takeover.HoldBody{Key: key, Attempt: c.ID, TimeoutMS: c.rule.Timeout.Milliseconds()})
 	if err == nil {
 		err = canon.Unmarshal(answer.Result, &h)
@@ -136,10 +136,14 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 
 // checkRecovery refuses to retry a voided call while the client has not accepted the recovery. The cluster tells only
 // one retry that the call may have run, and the client would discard that response. Other errors are left to gate.hold.
-func (g *Gate) checkRecovery(ctx context.Context, key string) error {
+func (g *Gate) checkRecovery(ctx context.Context, c *call) error {
+	key, err := g.holdKey(c)
+	if err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(ctx, attemptTime)
 	defer cancel()
-	h, err := client.Query(ctx, g.cfg.Client, takeover.QueryHeld, takeover.HeldParams{Key: key}, client.Stale())
+	h, err := client.Query(ctx, g.cfg.Client, takeover.QueryHeld, takeover.HeldParams{Key: key})
 	if err != nil || h.State != takeover.Void {
 		return nil
 	}
@@ -204,14 +208,11 @@ func (g *Gate) wouldPropose(c *call, h takeover.Hold) bool {
 	})
 }
 
-// stillHeld ends the wait of an attempt that a later one has replaced, or whose hold is voided. A node that
-// says so falsely only fails the call, and one that hides it cannot get the decision consumed.
+// stillHeld ends the wait of an attempt that a later one has replaced. A node that says so falsely only fails the
+// call, and one that hides it cannot get the decision consumed. The wait for a voided call ends with a proof instead.
 func (g *Gate) stillHeld(ctx context.Context, subject, attempt string) error {
 	status, err := client.Query(ctx, g.cfg.Client, takeover.QueryGet, takeover.GetParams{Gate: g.cfg.Client.Me().ID, Subject: subject})
-	if err == nil && status.State == takeover.Void {
-		return takeover.VoidedError(subject)
-	}
-	if err == nil && status.Attempt != attempt {
+	if err == nil && status.State != takeover.Void && status.Attempt != attempt {
 		return errTakenOver
 	}
 	return nil

@@ -24,6 +24,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/proof"
 )
 
 const (
@@ -113,6 +114,10 @@ func (a *app) block(err error, scene *hookScene) error {
 	fix := cmp.Or(e.Fix, "tell the user to run `deliberd hook status`")
 	if console, _ := scene.console.Load().(string); console != "" && e.Code == gate.CodeUndecided {
 		fix = undecidedFix("in the deliberd console at " + console)
+	}
+	if hash, ok := e.Data["recovery"].(string); ok && e.Code == proof.CodeRecovered {
+		fix = "tell the user to confirm the hash with the cluster's operators, and then to repeat `deliberd hook install` " +
+			"with `--accept-recovery " + hash + "` and the hashes of any earlier recoveries"
 	}
 	reason := fmt.Sprintf("deliberd did not let this call run: %s. What to do: %s. (%s)",
 		strings.TrimSuffix(e.Message, "."), fix, e.Code)

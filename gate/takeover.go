@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/service/insist"
 	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
@@ -135,22 +136,26 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 }
 
 // checkRecovery refuses to retry a voided call while the client has not accepted the recovery. The cluster tells only
-// one retry that the call may have run, and the client would discard that response. Other errors are left to gate.hold.
+// one retry that the call may have run, and the client would discard that response. It also fails while the cluster
+// is unavailable, because an outage may end in a recovery.
 func (g *Gate) checkRecovery(ctx context.Context, c *call) error {
 	key, err := g.holdKey(c)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, attemptTime)
-	defer cancel()
-	h, err := client.Query(ctx, g.cfg.Client, takeover.QueryHeld, takeover.HeldParams{Key: key})
-	if err != nil || h.State != takeover.Void {
-		return nil
-	}
-	if _, _, err := g.cfg.Client.ProveEvent(ctx, h.Since); client.CodeOf(err) == proof.CodeRecovered {
+	h, err := client.Query(insist.On(ctx), g.cfg.Client, takeover.QueryHeld, takeover.HeldParams{Key: key})
+	if insist.MayPass(client.CodeOf(err)) {
 		return err
 	}
-	return nil
+	if err == nil && h.State == takeover.Void {
+		// A proof of any leaf leads to the current voters. Other failures are ignored, because a node can invent the leaf.
+		limited, cancel := context.WithTimeout(ctx, attemptTime)
+		defer cancel()
+		if _, _, err := g.cfg.Client.ProveEvent(limited, h.Since); client.CodeOf(err) == proof.CodeRecovered {
+			return err
+		}
+	}
+	return ctx.Err()
 }
 
 // adopt proposes a held call, or checks that an earlier attempt has proposed exactly this.

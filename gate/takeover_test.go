@@ -207,6 +207,20 @@ func TestAnAttemptThatIsNeverCancelledEndsWhenItsRetryComes(t *testing.T) {
 	l.wantCalls(1)
 }
 
+func TestNoCallIsHeldWhileTheClusterCannotSayWhetherItIsVoided(t *testing.T) {
+	c := newCluster(t, 1)
+	l := c.gate(t, adaDecides, tamper(func(_ *http.Request, body string) func(string) string {
+		if strings.Contains(body, `"gate.hold"`) {
+			t.Error("the gate has sent gate.hold")
+		}
+		if strings.Contains(body, `"gate.held"`) {
+			return func(string) string { return "no answer" }
+		}
+		return nil
+	}).option()).connect(nil)
+	l.call(t.Context(), tool("write", `{}`)).want(t, client.CodeBadAnswer)
+}
+
 func TestAnApprovalWhoseConsumptionIsNotProvenIsNeverExecuted(t *testing.T) {
 	c := newCluster(t, 1)
 	l := c.gate(t, adaDecides, tamper(func(_ *http.Request, body string) func(string) string {

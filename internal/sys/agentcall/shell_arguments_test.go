@@ -24,6 +24,7 @@ func TestArgumentsThatAShellCountsDifferentlyAreNotKnown(t *testing.T) {
 	inEachShell(t, func(t *testing.T, shell []string, s scratch, _ *generator) {
 		for _, text := range []string{
 			`f() { shift; "$@"; }; x='q ok t0_'; f "$=x" no`, `f() { "$2" "$3"; }; x='q ok t0_'; f "$^=x" no a`,
+			`f() { shift; "$@"; }; : >m1 >ok; f [mo][1k] t0_`, `f() { shift; "$@"; }; g() { f "$@"; }; : >m2 >no; g [mn][2o] t0_`,
 			`f() { shift; "$@"; }; g() { f "$~@" no; }; g q ok t0_`,
 			`f() { for 2 in no; do :; done; shift; "$@"; }; f q ok t0_`, `f() { for 1 in no; do :; done; "$@"; }; f ok t0_`,
 		} {
@@ -36,6 +37,13 @@ func TestArgumentsThatAShellCountsDifferentlyAreNotKnown(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestAVariableThatMayHaveBeenLocalHasBothHints(t *testing.T) {
+	got := hinted(t, `x=outer; f() { a && local x; x=inner; }; f; : >"$x"`, t.TempDir())
+	if !slices.Equal(got, []Pattern{"inner", "outer"}) {
+		t.Errorf("the hints are %q", got)
+	}
 }
 
 func TestShiftMovesTheHintsOfArguments(t *testing.T) {

@@ -68,7 +68,8 @@ func (l *line) expanded(n *syntax.CallExpr, words []value, at frame, s state) ou
 	abandoned := len(l.abandoned)
 	var out outcome
 	if f := s.functions[name]; f != nil && words[0].is == exact {
-		at.called = functionCall{f.body, namesOf(n.Assigns)}
+		globs := at.called.globs || slices.ContainsFunc(n.Args, hasWildcard)
+		at.called = functionCall{f.body, namesOf(n.Assigns), globs}
 		first := len(l.parts)
 		out = either(l.invoke(f, words, at, inner))
 		l.guessWrapped(first, words, at, inner)
@@ -133,6 +134,9 @@ func (l *line) builtin(name string, args []value, at frame, s state) outcome {
 		}
 		l.jumps = append(l.jumps, s)
 	case "shift":
+		if at.called.globs {
+			return either(s.withoutArguments())
+		}
 		s = s.shifted(args)
 	case "set":
 		if all := joined(args); len(args) > 0 && (all.is != exact || !harmlessSet.MatchString(" "+all.text)) {

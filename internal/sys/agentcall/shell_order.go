@@ -20,6 +20,7 @@ const bashBuiltins = `. : [ alias bg bind break builtin caller cd command compge
 type functionCall struct {
 	body     *syntax.Stmt
 	assigned []string // the variables that are set before the function's name
+	globs    bool     // an argument may be a glob, whose number of matches can change while the line runs
 }
 
 // redirected is [line.redirections] for a statement whose command may be expanded before them.

@@ -117,6 +117,14 @@ func TestAShellInASubstitutionMayRunEitherInput(t *testing.T) {
 	}
 }
 
+func TestAProgramInASubstitutionMayReadEitherFile(t *testing.T) {
+	dir := realDir(t.TempDir())
+	parts := shellParts("{ x=$(a) <inner; } <outer", dir)
+	if got := parts[len(parts)-1].about.Inputs; !slices.Equal(got, []string{dir + "/outer", dir + "/inner"}) {
+		t.Errorf("it reads %q", got)
+	}
+}
+
 func TestADefaultIsNotAssignedToAVariableThatHasAText(t *testing.T) {
 	expectParts(t, map[string]string{`f=a; b ${f:=c} <$f`: "read W/a; ?'${f:=c}'; ?b '${f:=c}'"})
 }

@@ -212,6 +212,13 @@ func hasBrace(part syntax.WordPart) bool {
 	return unquoted && strings.Contains(literal.Value, "{")
 }
 
+func hasWildcard(word *syntax.Word) bool {
+	return slices.ContainsFunc(word.Parts, func(part syntax.WordPart) bool {
+		literal, unquoted := part.(*syntax.Lit)
+		return unquoted && strings.ContainsAny(literal.Value, "*?[")
+	})
+}
+
 func (s state) lookup(name string) value {
 	v, set := s.variables[name]
 	switch {

@@ -110,7 +110,10 @@ func TestACallThatWaitsDuringARecoveryEnds(t *testing.T) {
 
 func TestARetryLearnsThatItsCallIsVoidedOnceTheRecoveryIsAccepted(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "cmd/deliberd/testdata/pages/voided-call.md", "its outcome is unknown (voided)")
+	home := t.TempDir() // the page installs a hook
+	env := []string{"HOME=" + home, "XDG_DATA_HOME=" + home, "CLAUDE_CONFIG_DIR=" + home + "/.claude"}
+	out := followWith(t, env, "cmd/deliberd/testdata/pages/voided-call.md")
+	wantWords(t, out, "its outcome is unknown (voided)", "no policy is named, so")
 }
 
 func TestTheCommandsOfTheDeploymentGuideWork(t *testing.T) {

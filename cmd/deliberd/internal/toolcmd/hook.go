@@ -146,8 +146,9 @@ That default, --approver-key browser, is stricter than that of "gate init" and
 "sdk init", because a coding agent has a shell and could read a key file. That browser
 adds further people, on its Devices page.
 
-Running the command again keeps the policy and the identities. Do so after you raise
-a timeout in the policy. With --hold, a policy that differs is moved aside and replaced.`,
+Running the command again with the same flags keeps the policy and the identities. Do so
+after you raise a timeout in the policy. With --hold, a policy that differs is moved
+aside and replaced.`,
 		Example: "  deliberd hook install claude-code --hold risky\n  deliberd hook install claude-code --join @invitation.txt\n" +
 			"  deliberd hook install codex --approver-key passphrase\n" +
 			"  deliberd hook install gemini --node https://deliberd.example --as kim-laptop.json --policy domain:acme.agents",
@@ -189,6 +190,9 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 		}
 	case s.local && (s.reset || !cli.Exists(s.ConfigPath())):
 		return &cli.UsageError{Message: s.o.Policy + " is in a cluster, and none is named", Fix: "add --node and --as"}
+	}
+	if err := s.checkReplacement(cmd, agent); err != nil {
+		return err
 	}
 	if s.Team.Config != "" {
 		out.Notes = s.leftBehind(agent)

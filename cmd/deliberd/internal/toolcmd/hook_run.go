@@ -116,8 +116,8 @@ func (a *app) block(err error, scene *hookScene) error {
 		fix = undecidedFix("in the deliberd console at " + console)
 	}
 	if hash, ok := e.Data["recovery"].(string); ok && e.Code == proof.CodeRecovered {
-		fix = "tell the user to confirm the hash with the cluster's operators, and then to repeat `deliberd hook install` " +
-			"with `--accept-recovery " + hash + "` and the hashes of any earlier recoveries"
+		fix = "tell the user to confirm the hash with the cluster's operators, and then to run `deliberd hook install` " +
+			"with the same flags as before, adding `--accept-recovery " + hash + "`"
 	}
 	reason := fmt.Sprintf("deliberd did not let this call run: %s. What to do: %s. (%s)",
 		strings.TrimSuffix(e.Message, "."), fix, e.Code)

@@ -20,9 +20,6 @@ import (
 	"github.com/deliberd/deliberd/proof"
 )
 
-// insistentRounds is how many rounds a call that insists spends on faults that may pass.
-const insistentRounds = 5
-
 // question asks one node, and judges its response. A response that does not settle the question is either
 // doubted, for the reason in err, or only lacks the agreement of further nodes, and then err is nil.
 type question[T any] func(ctx context.Context, to *route) (result T, settled bool, err error)
@@ -50,7 +47,7 @@ func canvass[T any](ctx context.Context, c *Client, witnesses int, ask question[
 	for count, pause := 1, firstPause; ; count, pause = count+1, min(2*pause, longPause) {
 		r := askInTurn(ctx, c, witnesses, count-1, ask)
 		awaitsNode := r.waiting && time.Until(deadline) > pause
-		repeats := insists && count < insistentRounds && insist.MayPass(CodeOf(r.err))
+		repeats := insists && count < insist.Rounds && insist.MayPass(CodeOf(r.err))
 		if r.settled || !(awaitsNode || repeats) || !rest(ctx, pause) {
 			return r.result, r.settled, r.err
 		}

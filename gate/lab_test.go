@@ -104,7 +104,8 @@ func (c *cluster) as(name string, options ...client.Option) *client.Client {
 	if urls == nil {
 		urls = c.URLs()
 	}
-	return must(client.New(urls, append(options, client.As(c.members[name]), client.WithPatience(time.Minute))...))
+	defaults := []client.Option{client.As(c.members[name]), client.WithPatience(time.Minute)}
+	return must(client.New(urls, append(defaults, options...)...))
 }
 
 func do[B, R any](t *testing.T, c *cluster, who string, kind machine.ActionOf[B, R], body B) R {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
@@ -143,8 +144,8 @@ func (g *Gate) checkRecovery(ctx context.Context, c *call) error {
 	if err != nil {
 		return err
 	}
-	h, err := client.Query(insist.On(ctx), g.cfg.Client, takeover.QueryHeld, takeover.HeldParams{Key: key})
-	if insist.MayPass(client.CodeOf(err)) {
+	h, err := g.held(ctx, key)
+	if api.Unavailable(client.CodeOf(err)) { // the client has tried every node; any other error may be one node's lie
 		return err
 	}
 	if err == nil && h.State == takeover.Void {
@@ -156,6 +157,17 @@ func (g *Gate) checkRecovery(ctx context.Context, c *call) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// held reads the hold of a key, and waits out an outage for as long as a write would.
+func (g *Gate) held(ctx context.Context, key string) (h takeover.Hold, err error) {
+	for range insist.Rounds {
+		h, err = client.Query(ctx, g.cfg.Client, takeover.QueryHeld, takeover.HeldParams{Key: key})
+		if ctx.Err() != nil || !api.Unavailable(client.CodeOf(err)) {
+			break
+		}
+	}
+	return h, err
 }
 
 // adopt proposes a held call, or checks that an earlier attempt has proposed exactly this.

@@ -207,18 +207,35 @@ func TestAnAttemptThatIsNeverCancelledEndsWhenItsRetryComes(t *testing.T) {
 	l.wantCalls(1)
 }
 
+// refusingHeld answers the first queries of gate.held with an error, and counts them.
+func refusingHeld(code string, times int64, asked *atomic.Int64) client.Option {
+	return tamper(func(_ *http.Request, body string) func(string) string {
+		if !strings.Contains(body, `"gate.held"`) || asked.Add(1) > times {
+			return nil
+		}
+		return func(string) string {
+			return `{"jsonrpc":"2.0","id":1,"error":{"code":-32000,"message":"no","data":{"code":"` + code + `"}}}`
+		}
+	}).option()
+}
+
 func TestNoCallIsHeldWhileTheClusterCannotSayWhetherItIsVoided(t *testing.T) {
 	c := newCluster(t, 1)
-	l := c.gate(t, adaDecides, tamper(func(_ *http.Request, body string) func(string) string {
-		if strings.Contains(body, `"gate.hold"`) {
-			t.Error("the gate has sent gate.hold")
+	l := c.gate(t, adaDecides, refusingHeld("no_leader", 1000, new(atomic.Int64)), client.WithPatience(0)).connect(nil)
+	l.call(t.Context(), tool("write", `{}`)).want(t, "no_leader")
+}
+
+func TestALieOrAShortOutageBeforeTheHoldFailsNoCall(t *testing.T) {
+	c := newCluster(t, 1)
+	for code, times := range map[string]int64{"revoked": 1000, "unproven": 1000, "no_leader": 3} {
+		var asked atomic.Int64
+		l := c.gate(t, adaDecides, refusingHeld(code, times, &asked), client.WithPatience(0)).connect(nil)
+		first := l.attempt(`{}`)
+		c.vote(t, first.subject, "ada:yes")
+		if (<-first.ended).want(t, "", "done"); asked.Load() == 0 {
+			t.Errorf("the gate has not met %s", code)
 		}
-		if strings.Contains(body, `"gate.held"`) {
-			return func(string) string { return "no answer" }
-		}
-		return nil
-	}).option()).connect(nil)
-	l.call(t.Context(), tool("write", `{}`)).want(t, client.CodeBadAnswer)
+	}
 }
 
 func TestAnApprovalWhoseConsumptionIsNotProvenIsNeverExecuted(t *testing.T) {

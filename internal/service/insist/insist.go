@@ -10,6 +10,9 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
+// Rounds is how many rounds a call that insists spends on faults that may pass.
+const Rounds = 5
+
 type key struct{}
 
 // On marks the calls that are made with the returned context.

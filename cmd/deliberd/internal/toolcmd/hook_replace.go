@@ -17,22 +17,22 @@ func (s *setup) checkReplacement(cmd *cobra.Command, agent clientconfig.Client) 
 	if hook == nil || s.Team.Config != "" {
 		return nil
 	}
-	var change string
+	var setting, fallback string
 	switch named := s.dir != "" || cmd.Flags().Changed("config"); {
 	case s.local && !named && hook.Flag("--config") != s.ConfigPath():
-		change = "no cluster is named, so the local node"
+		setting, fallback = "cluster", "the local node"
 	case !cmd.Flags().Changed("policy") && hook.Flag("--policy") != s.o.Policy:
-		change = "no policy is named, so " + s.o.Policy
+		setting, fallback = "policy", s.o.Policy
 	default:
 		return nil
 	}
 	installed := "the installed hook has: " + agentcall.Quote(flagsOf(hook)...)
 	if cmd.Flags().Changed("accept-recovery") {
 		return &cli.UsageError{
-			Message: fmt.Sprintf("%s would replace that of the hook of %s", change, agent),
+			Message: fmt.Sprintf("no %s is named, so %s would replace the installed hook's %[1]s", setting, fallback),
 			Fix:     "add the flags of the earlier installation; " + installed,
 		}
 	}
-	s.Warn(fmt.Sprintf("%s replaces that of the hook of %s; %s", change, agent, installed))
+	s.Warn(fmt.Sprintf("no %s is named, so %s replaces the installed hook's %[1]s; %[3]s", setting, fallback, installed))
 	return nil
 }

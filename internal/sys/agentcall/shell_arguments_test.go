@@ -28,13 +28,7 @@ func TestArgumentsThatAShellCountsDifferentlyAreNotKnown(t *testing.T) {
 			`f() { shift; "$@"; }; g() { f "$~@" no; }; g q ok t0_`,
 			`f() { for 2 in no; do :; done; shift; "$@"; }; f q ok t0_`, `f() { for 1 in no; do :; done; "$@"; }; f ok t0_`,
 		} {
-			parts := shellParts(text, s.work)
-			commands, _ := s.run(t, shell, text)
-			for _, c := range commands {
-				if !slices.ContainsFunc(parts, func(p Part) bool { return explains(p, c) }) {
-					t.Errorf("%q runs %q, and its parts are %s", text, c, summary(parts, s.work))
-				}
-			}
+			s.wantExplained(t, shell, text)
 		}
 	})
 }

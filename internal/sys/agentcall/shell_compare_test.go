@@ -106,6 +106,18 @@ func explains(p Part, c ran) bool {
 		(c.steer == "" || slices.Contains(p.about.Environment, "STEER="+c.steer))
 }
 
+// wantExplained checks that the parts of a line explain every command that a shell runs for it.
+func (s scratch) wantExplained(t *testing.T, shell []string, text string) {
+	t.Helper()
+	parts := shellParts(text, s.work)
+	commands, _ := s.run(t, shell, text)
+	for _, c := range commands {
+		if !slices.ContainsFunc(parts, func(p Part) bool { return explains(p, c) }) {
+			t.Errorf("%q runs %q, and its parts are %s", text, c, summary(parts, s.work))
+		}
+	}
+}
+
 func TestPartsAreWhatRealShellsRun(t *testing.T) {
 	lines := testmode.Size(80, 2000)
 	if testmode.Extended() {

@@ -20,7 +20,7 @@ const bashBuiltins = `. : [ alias bg bind break builtin caller cd command compge
 type functionCall struct {
 	body     *syntax.Stmt
 	assigned []string // the variables that are set before the function's name
-	globs    bool     // an argument may be a glob, whose number of matches can change while the line runs
+	globs    bool     // an argument may be a glob, so shift cannot be sure which words it drops
 }
 
 // redirected is [line.redirections] for a statement whose command may be expanded before them.

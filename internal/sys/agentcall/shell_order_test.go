@@ -25,14 +25,7 @@ var reordering = []string{
 func TestPartsHoldInEitherOrderOfWordsAndRedirections(t *testing.T) {
 	inEachShell(t, func(t *testing.T, shell []string, s scratch, _ *generator) {
 		for _, command := range reordering {
-			text := "x=a; " + command + "; x=c; cd sub || exit\nok t1_ $x"
-			parts := shellParts(text, s.work)
-			commands, _ := s.run(t, shell, text)
-			for _, c := range commands {
-				if !slices.ContainsFunc(parts, func(p Part) bool { return explains(p, c) }) {
-					t.Errorf("%q runs %q, and its parts are %s", text, c, summary(parts, s.work))
-				}
-			}
+			s.wantExplained(t, shell, "x=a; "+command+"; x=c; cd sub || exit\nok t1_ $x")
 		}
 	})
 }

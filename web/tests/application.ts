@@ -2,6 +2,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { OAuthClientProvider } from "@modelcontextprotocol/sdk/client/auth.js";
+import type { Client } from "@modelcontextprotocol/sdk/client/index.js";
+import { StreamableHTTPClientTransport } from "@modelcontextprotocol/sdk/client/streamableHttp.js";
 import type { OAuthClientInformationMixed, OAuthTokens } from "@modelcontextprotocol/sdk/shared/auth.js";
 import type { Page } from "@playwright/test";
 import { button, expect } from "./fixtures.js";
@@ -35,6 +37,22 @@ export class Application implements OAuthClientProvider {
     const { searchParams } = new URL(page.url());
     expect(searchParams.get("state")).toBe(this.state());
     return searchParams;
+  }
+
+  /**
+   * Connects an authorized client, and waits for the response to the GET request that the SDK then sends
+   * in the background. If the test ended the grant before that response, the SDK would start a second
+   * authorization, and overwrite the PKCE verifier of the one that the test starts.
+   */
+  async connect(client: Client, url: string) {
+    let status: number | undefined;
+    const watchedFetch = async (target: string | URL, init?: RequestInit) => {
+      const response = await fetch(target, init);
+      if (init?.method === "GET" && String(target) === url) status = response.status;
+      return response;
+    };
+    await client.connect(new StreamableHTTPClientTransport(new URL(url), { authProvider: this, fetch: watchedFetch }));
+    await expect.poll(() => status, { message: "the background GET request should get 405" }).toBe(405);
   }
 }
 

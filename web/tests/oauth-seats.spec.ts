@@ -36,7 +36,7 @@ class Guest {
 
   async allow(label = "Allow") {
     await this.transport().finishAuth((await this.app.answer(this.page, label)).get("code") ?? "");
-    await this.client.connect(this.transport());
+    await this.app.connect(this.client, this.url);
   }
 
   async call(name: string, args: Record<string, unknown> = {}) {

@@ -26,7 +26,7 @@ test("the npm MCP client completes OAuth, votes, refreshes its token, and stops 
 
   const client = newClient();
   client.setRequestHandler(ElicitRequestSchema, () => ({ action: "accept", content: { consent: "yes" } }));
-  await client.connect(transport());
+  await app.connect(client, `${cluster.url}/mcp`);
   const tools = (await client.listTools()).tools.map(({ name }) => name.split("_")[0]);
   expect([...new Set(tools)].sort()).toEqual(["agent", "agora", "bounce", "deliberatic", "registry"]);
 

@@ -1,14 +1,13 @@
 """Requests in clusters that `deliberd dev` cannot start: a restored one, and one at an earlier version."""
 
-import random
-import socket
 import subprocess
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
 import pytest
+from founded import reserved_port
 
 from deliberd import Client, NotApprovedError, PendingError, RefusedError
 from deliberd._approval import obtain
@@ -24,15 +23,10 @@ def run(*arguments: str) -> str:
 
 
 @pytest.fixture
-def addresses() -> tuple[str, str]:
-    """The HTTP and the peer address of a node. Their ports are below those that the system assigns."""
-    ports: list[int] = []
-    with ExitStack() as probes:
-        while len(ports) < 2:
-            with suppress(OSError):
-                probe = probes.enter_context(socket.create_server(("127.0.0.1", random.SystemRandom().randrange(20_000, 30_000))))
-                ports.append(probe.getsockname()[1])
-    return f"127.0.0.1:{ports[0]}", f"/ip4/127.0.0.1/tcp/{ports[1]}"
+def addresses() -> Iterator[tuple[str, str]]:
+    """The HTTP and the peer address of a node."""
+    with reserved_port() as http, reserved_port() as peers:
+        yield f"127.0.0.1:{http}", f"/ip4/127.0.0.1/tcp/{peers}"
 
 
 @pytest.fixture

@@ -1,5 +1,7 @@
 // Clusters that `deliberd dev` cannot start: one at an earlier state-machine version, and one that is restored.
 import { execFile, spawn } from "node:child_process";
+import { randomInt } from "node:crypto";
+import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -8,18 +10,31 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { Client } from "deliberd";
 
-async function freePorts() {
-  const servers = [createServer(), createServer()];
-  await Promise.all(servers.map((server) => once(server.listen(0, "127.0.0.1"), "listening")));
-  const [http, peers] = servers.map((server) => server.address().port);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return { http: `127.0.0.1:${http}`, peers: `/ip4/127.0.0.1/tcp/${peers}` };
+const canListen = (socket) => once(socket, "listening").then(() => true, () => false);
+
+/**
+ * A TCP port for the rest of a test. It is below the ports that the system assigns, and the UDP port of the same
+ * number reserves it against other tests while no node listens.
+ */
+async function reservePort(t) {
+  for (let tries = 0; tries < 1000; tries++) {
+    const port = randomInt(20_000, 30_000);
+    const reservation = createSocket("udp4").unref();
+    t.after(() => reservation.close());
+    if (!(await canListen(reservation.bind(port, "127.0.0.1")))) continue;
+    const probe = createServer();
+    if (!(await canListen(probe.listen(port, "127.0.0.1")))) continue;
+    await once(probe.close(), "close");
+    return port;
+  }
+  throw new Error("no free port");
 }
 
 /** A directory in which one node will run. */
 async function site(t) {
   const dir = mkdtempSync(join(tmpdir(), "deliberd-"));
-  const { http, peers } = await freePorts();
+  const http = `127.0.0.1:${await reservePort(t)}`;
+  const peers = `/ip4/127.0.0.1/tcp/${await reservePort(t)}`;
   let stop;
   t.after(async () => {
     await stop?.();

@@ -12,8 +12,9 @@ import (
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
 )
 
-// beyondGrammar matches the refusals of JSON that a server's grammar allows, but that has no canonical form.
-var beyondGrammar = regexp.MustCompile(`duplicate_member|lone_surrogate`)
+// beyondGrammar matches the refusals of JSON that a server's grammar allows: JSON that has no canonical form, and an
+// answer that is empty or only white space.
+var beyondGrammar = regexp.MustCompile(`duplicate_member|lone_surrogate|"answer" is empty`)
 
 // settled waits until the model's turn on a subject is over. Structured output keeps even a
 // tiny model to the form of an answer, so an attempt may only fail by rambling, or by what no grammar excludes.

@@ -2,6 +2,7 @@ package raftpath
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -72,6 +73,13 @@ func (d *driven) begin(g Group, nodes ...*node) {
 func (d *driven) order(action string, nodes ...*node) wire.LogHead {
 	d.t.Helper()
 	nodes[0].submit(action)
+	// An action that was sent again during an election can take a second entry after it is answered.
+	eventually(d.t, "the last offer to be answered", func() bool {
+		return !slices.ContainsFunc(nodes, func(x *node) bool {
+			r := x.path.running()
+			return r != nil && r.lead.HasOffer([]byte(action))
+		})
+	})
 	d.same(nodes...)
 	return nodes[0].head()
 }

@@ -49,9 +49,11 @@ func falseNoOps(d *driven, x *run) {
 }
 
 func falseAnchor(d *driven, x *run) {
-	if err := x.path().reanchor(x, wire.Anchor{Index: 1 << 40, Term: x.r.CurrentTerm(),
-		Seq: x.path().state.Final()}); err != nil {
-		d.t.Fatal(err)
+	p := x.path()
+	far := wire.Anchor{Index: 1 << 40, Term: x.r.CurrentTerm(), Seq: p.state.Final()}
+	noError(d.t, p.reanchor(x, far))
+	if got := p.running().disk.Anchors.Get(); got != far {
+		d.t.Fatalf("the log continues after %+v, want %+v", got, far)
 	}
 }
 

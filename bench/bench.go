@@ -26,6 +26,7 @@
 //     counts toward CPU time and allocations only.
 //   - CPU time and allocations are those of the whole process: all nodes, the clients, and the idle clusters'
 //     heartbeats.
+//   - deliberd is measured only once all its nodes reach each other directly, and report no problem with each other.
 //   - A restart creates new clusters, begins with a different system, and yields one value for each figure and each
 //     ratio. The tables show medians, so a ratio need not equal the quotient of its figures.
 //   - Confidence intervals come from the sign test. With six to eight restarts the interval is the range of the values.
@@ -281,14 +282,19 @@ func (r *Report) restart(ctx context.Context, n int, peers Peers) (err error) {
 }
 
 // onNewClusters calls measure with a new cluster of each system, and begins again
-// if a leader has changed meanwhile.
-func onNewClusters(ctx context.Context, scratch string, systems []System, measure func(context.Context, []Cluster) error) error {
+// if a leader has changed meanwhile. what names the measurement if no attempt is steady.
+func onNewClusters(ctx context.Context, what, scratch string, systems []System, measure func(context.Context, []Cluster) error) (err error) {
 	for range attempts {
-		if again, err := attempt(ctx, scratch, systems, measure); !again {
+		var again bool
+		if again, err = attempt(ctx, scratch, systems, measure); !again {
 			return err
 		}
 	}
-	return machine.Refuse(CodeUnsteady, "run it on a quieter machine or with fewer --clients", "a leader changed in each of %d attempts", attempts)
+	message := fmt.Sprintf("a leader changed in each of %d attempts to measure %s", attempts, what)
+	if err != nil {
+		message += fmt.Sprintf(" (the last one failed: %v)", err)
+	}
+	return machine.Refuse(CodeUnsteady, "run it on a quieter machine, or with fewer --clients or --voters", "%s", message)
 }
 
 func attempt(ctx context.Context, scratch string, systems []System, measure func(context.Context, []Cluster) error) (again bool, err error) {

@@ -202,7 +202,7 @@ func (r *Report) measureCoalition(ctx context.Context) error {
 	o := r.Options
 	var took [2]time.Duration // the cluster, the floor
 	var libraries float64
-	err := onNewSubject(ctx, o.Scratch, embedded.Config{Nodes: Nodes, HTTP: loopback}, func(ctx context.Context, s *subject) error {
+	err := onNewSubject(ctx, "Coalition envelopes", o.Scratch, embedded.Config{Nodes: Nodes, HTTP: loopback}, func(ctx context.Context, s *subject) error {
 		c := s.gather(min(o.Clients, maxMembers))
 		defer c.http.CloseIdleConnections()
 		for turn := 0; turn <= turns && s.err() == nil; turn++ {

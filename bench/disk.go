@@ -18,7 +18,7 @@ func (r *Report) measureDisk(ctx context.Context) error {
 	const clients = 32
 	var before, after int64
 	n := r.Options.Decisions
-	err := onNewSubject(ctx, r.Options.Scratch, embedded.Config{Nodes: 1}, func(ctx context.Context, s *subject) error {
+	err := onNewSubject(ctx, "disk space", r.Options.Scratch, embedded.Config{Nodes: 1}, func(ctx context.Context, s *subject) error {
 		if s.register(3); s.err() != nil {
 			return s.err()
 		}

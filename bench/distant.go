@@ -15,7 +15,7 @@ func (r *Report) measureDistant(ctx context.Context, peers Peers) error {
 	var tallies []tally
 	var writes []Write
 	var m mesh
-	err := onNewSubject(ctx, o.Scratch, m.config(o.Distance), func(ctx context.Context, s *subject) (err error) {
+	err := onNewSubject(ctx, "distant nodes", o.Scratch, m.config(o.Distance), func(ctx context.Context, s *subject) (err error) {
 		if s.register(o.Clients); s.err() != nil {
 			return s.err()
 		}

@@ -88,7 +88,7 @@ func onDelayedPeer(ctx context.Context, scratch string, delay time.Duration, pee
 	for i := range m {
 		m[i].dialer = &delayer{delay: delay}
 	}
-	return onNewClusters(ctx, scratch, []System{peer(route)}, func(ctx context.Context, clusters []Cluster) error {
+	return onNewClusters(ctx, "another system with a delay", scratch, []System{peer(route)}, func(ctx context.Context, clusters []Cluster) error {
 		return measure(ctx, &m, clusters[0])
 	})
 }

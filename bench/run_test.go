@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -18,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node/embedded"
 )
 
 func TestMain(m *testing.M) {
@@ -159,14 +161,29 @@ func TestTheVerifiedFloorChecksTheSignatureForEachNode(t *testing.T) {
 }
 
 func TestAMeasurementIsRepeatedWhenALeaderChanged(t *testing.T) {
-	run := func(f *fake) error {
-		return onNewClusters(t.Context(), t.TempDir(), []System{f.start}, func(context.Context, []Cluster) error { return nil })
+	run := func(f *fake, result error) error {
+		return onNewClusters(t.Context(), "31 voters", t.TempDir(), []System{f.start}, func(context.Context, []Cluster) error { return result })
 	}
 	twice := &fake{unsteady: 2}
-	if err := run(twice); err != nil || twice.closed != 3 {
+	if err := run(twice, nil); err != nil || twice.closed != 3 {
 		t.Error(err, twice.closed)
 	}
-	wantCode(t, run(&fake{unsteady: attempts}), CodeUnsteady)
+	wantCode(t, run(&fake{unsteady: attempts}, nil), CodeUnsteady)
+	err := run(&fake{unsteady: attempts}, errors.New("a write was refused"))
+	wantCode(t, err, CodeUnsteady)
+	wantText(t, err.Error(), "31 voters", "a write was refused")
+}
+
+func TestAClusterIsNotMeasuredWhileANodeLacksALink(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	s, err := startSubject(ctx, embedded.Config{Nodes: Nodes, Dir: t.TempDir()})
+	must(t, err)
+	defer func() { must(t, s.Close()) }()
+	must(t, s.cluster.Kill(Nodes-1))
+	must(t, Await(ctx, "the lost link", func() bool { return !isLinked(ctx, s.cluster.Node(0)) }))
+	cancel()
+	wantText(t, fmt.Sprint(s.awaitLinks(ctx)), "waiting for the links of deliberd's node 1")
 }
 
 // A busy machine can only make bytes later, so the bound always holds.

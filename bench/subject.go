@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -53,8 +54,8 @@ func subjectOf(cfg embedded.Config) System {
 }
 
 // onNewSubject calls measure with a new cluster of deliberd alone.
-func onNewSubject(ctx context.Context, scratch string, cfg embedded.Config, measure func(context.Context, *subject) error) error {
-	return onNewClusters(ctx, scratch, []System{subjectOf(cfg)}, func(ctx context.Context, clusters []Cluster) error {
+func onNewSubject(ctx context.Context, what, scratch string, cfg embedded.Config, measure func(context.Context, *subject) error) error {
+	return onNewClusters(ctx, what, scratch, []System{subjectOf(cfg)}, func(ctx context.Context, clusters []Cluster) error {
 		return measure(ctx, clusters[0].(*subject))
 	})
 }
@@ -67,20 +68,44 @@ func startSubject(ctx context.Context, cfg embedded.Config) (*subject, error) {
 	}
 	s := &subject{cluster: c, dir: cfg.Dir}
 	s.ctx, s.fail = context.WithCancelCause(api.WithFinality(ctx, api.Ordered))
-	err = Await(ctx, "a leader of deliberd", func() bool {
-		at := c.Leader(ctx)
+	if err := errors.Join(s.awaitLinks(ctx), s.awaitLeader(ctx)); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// awaitLinks waits until each node reaches all others directly, and sees no problem with any. A node is ready long
+// before that if a large cluster shares a few cores. The first writes would then wait behind the handshakes, and the
+// voters would replace their leader for that delay.
+func (s *subject) awaitLinks(ctx context.Context) error {
+	for i := range s.cluster.Len() {
+		n := s.cluster.Node(i)
+		if err := Await(ctx, fmt.Sprintf("the links of deliberd's node %d", i+1), func() bool { return isLinked(ctx, n) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func isLinked(ctx context.Context, n *node.Node) bool {
+	peers, err := n.Peers(ctx)
+	return err == nil && !slices.ContainsFunc(peers, func(p api.Peer) bool {
+		return !p.Connected || p.Via != "" || len(p.Problems) > 0
+	})
+}
+
+// awaitLeader finds the leader and its term.
+func (s *subject) awaitLeader(ctx context.Context) error {
+	return Await(ctx, "a leader of deliberd", func() bool {
+		at := s.cluster.Leader(ctx)
 		if at < 0 {
 			return false
 		}
-		s.leader = c.Node(at)
+		s.leader = s.cluster.Node(at)
 		st, err := s.leader.Status(ctx)
 		s.term = st.Term
 		return err == nil
 	})
-	if err != nil {
-		return nil, errors.Join(err, s.Close())
-	}
-	return s, nil
 }
 
 // failed records an error and reports whether there was one.

@@ -78,7 +78,7 @@ func (r *Report) measureVerdicts(ctx context.Context, peers Peers) error {
 			return startBareRaft(ctx, dir, &delayer{delay: o.Delay})
 		},
 	}
-	err := onNewClusters(ctx, o.Scratch, systems, func(ctx context.Context, clusters []Cluster) (err error) {
+	err := onNewClusters(ctx, "verdicts", o.Scratch, systems, func(ctx context.Context, clusters []Cluster) (err error) {
 		s := clusters[0].(*subject)
 		if out, err = s.timeVerdicts(clusters[1].(*bareRaft), o.Verdicts); err != nil {
 			return err

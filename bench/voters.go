@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/deliberd/deliberd/node/embedded"
 )
@@ -32,7 +33,7 @@ func (r *Report) measureVoters(ctx context.Context, restart int) error {
 	loads := []load{{clients: 1, writes: (o.Serial + 1) / 2, turns: 2}, {clients: o.Clients, writes: o.Clients * o.Each, turns: 1}}
 	for i, voters := range sizes {
 		var tallies [][]tally
-		err := onNewSubject(ctx, o.Scratch, embedded.Config{Nodes: voters}, func(ctx context.Context, s *subject) (err error) {
+		err := onNewSubject(ctx, fmt.Sprintf("%d voters", voters), o.Scratch, embedded.Config{Nodes: voters}, func(ctx context.Context, s *subject) (err error) {
 			if s.register(o.Clients); s.err() != nil {
 				return s.err()
 			}

@@ -45,7 +45,7 @@ func (r *Report) measureWrites(ctx context.Context, restart int, peers Peers) er
 	var tallies [][]tally
 	var sent [][]Write // by turn
 	var fast [2]series
-	err := onNewClusters(ctx, o.Scratch, systems, func(ctx context.Context, clusters []Cluster) (err error) {
+	err := onNewClusters(ctx, "writes", o.Scratch, systems, func(ctx context.Context, clusters []Cluster) (err error) {
 		s := clusters[0].(*subject)
 		if s.register(max(o.Clients, roundAgents)); s.err() != nil {
 			return s.err()
@@ -75,7 +75,7 @@ func (r *Report) measureWrites(ctx context.Context, restart int, peers Peers) er
 // replay gives a system that runs alone the writes that the others got, and appends its tallies to theirs.
 func (o Options) replay(ctx context.Context, system System, sent [][]Write, into [][]tally) error {
 	var tallies [][]tally
-	err := onNewClusters(ctx, o.Scratch, []System{system}, func(ctx context.Context, clusters []Cluster) (err error) {
+	err := onNewClusters(ctx, "the writes of an isolated system", o.Scratch, []System{system}, func(ctx context.Context, clusters []Cluster) (err error) {
 		left := sent
 		tallies, err = underEachLoad(ctx, clusters, o.loads(), 0, func(n int) (writes []Write, _ error) {
 			writes, left = left[0][:n], left[1:]

@@ -180,8 +180,9 @@ func TestAClusterIsNotMeasuredWhileANodeLacksALink(t *testing.T) {
 	s, err := startSubject(ctx, embedded.Config{Nodes: Nodes, Dir: t.TempDir()})
 	must(t, err)
 	defer func() { must(t, s.Close()) }()
+	want := "no direct connection to " + s.cluster.Node(Nodes-1).ID()
 	must(t, s.cluster.Kill(Nodes-1))
-	must(t, Await(ctx, "the lost link", func() bool { return !isLinked(ctx, s.cluster.Node(0)) }))
+	must(t, Await(ctx, "the lost link", func() bool { return strings.Contains(fmt.Sprint(peerFault(ctx, s.cluster.Node(0))), want) }))
 	cancel()
 	wantText(t, fmt.Sprint(s.awaitLinks(ctx)), "waiting for the links of deliberd's node 1")
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"sync"
 	"time"
 
@@ -68,7 +67,10 @@ func startSubject(ctx context.Context, cfg embedded.Config) (*subject, error) {
 	}
 	s := &subject{cluster: c, dir: cfg.Dir}
 	s.ctx, s.fail = context.WithCancelCause(api.WithFinality(ctx, api.Ordered))
-	if err := errors.Join(s.awaitLinks(ctx), s.awaitLeader(ctx)); err != nil {
+	if err = s.awaitLinks(ctx); err == nil {
+		err = s.awaitLeader(ctx)
+	}
+	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
@@ -79,19 +81,30 @@ func startSubject(ctx context.Context, cfg embedded.Config) (*subject, error) {
 // voters would replace their leader for that delay.
 func (s *subject) awaitLinks(ctx context.Context) error {
 	for i := range s.cluster.Len() {
-		n := s.cluster.Node(i)
-		if err := Await(ctx, fmt.Sprintf("the links of deliberd's node %d", i+1), func() bool { return isLinked(ctx, n) }); err != nil {
-			return err
+		var fault error
+		err := Await(ctx, fmt.Sprintf("the links of deliberd's node %d", i+1), func() bool {
+			fault = peerFault(ctx, s.cluster.Node(i))
+			return fault == nil
+		})
+		if err != nil {
+			return fmt.Errorf("%w (%v)", err, fault)
 		}
 	}
 	return nil
 }
 
-func isLinked(ctx context.Context, n *node.Node) bool {
+// peerFault names the first peer that a node does not reach directly, or with which it sees a problem.
+func peerFault(ctx context.Context, n *node.Node) error {
 	peers, err := n.Peers(ctx)
-	return err == nil && !slices.ContainsFunc(peers, func(p api.Peer) bool {
-		return !p.Connected || p.Via != "" || len(p.Problems) > 0
-	})
+	for _, p := range peers {
+		if !p.Connected || p.Via != "" {
+			return fmt.Errorf("it has no direct connection to %s", p.NodeID)
+		}
+		if len(p.Problems) > 0 {
+			return errors.New(p.Problems[0].Message)
+		}
+	}
+	return err
 }
 
 // awaitLeader finds the leader and its term.

@@ -31,9 +31,9 @@
 //     ratio. The tables show medians, so a ratio need not equal the quotient of its figures.
 //   - Confidence intervals come from the sign test. With six to eight restarts the interval is the range of the values.
 //     With fewer there is none.
-//   - A measurement during which a leader changes is repeated. A write that is refused with busy is sent again, and the
-//     wait counts toward its latency. Over HTTP that ends after 10 s; in process it does not. Any other failed write
-//     fails the run.
+//   - A measurement is repeated if a leader changes during it, or deliberd does not start within a minute. A write that
+//     is refused with busy is sent again, and the wait counts toward its latency. Over HTTP that ends after 10 s; in
+//     process it does not. Any other failed write fails the run.
 //
 // # Verdict latency
 //
@@ -98,6 +98,10 @@
 // one client; throughput and CPU time those of --clients. All voters share the machine's cores, so CPU time per voter
 // is the figure that carries over to a deployment. Each client sends --each writes after the warm-up. The last column
 // divides the CPU time per voter by that with four voters in the same restart.
+//
+// Every two voters exchange messages even when idle, so 31 of them can fill two slow cores. Their timeouts then expire,
+// and the retries keep the cores full. If a size above four has no steady leader in five attempts, its row says so and
+// the run continues.
 //
 // # Where the time goes
 //
@@ -171,7 +175,7 @@ const Nodes = 4
 
 // Codes of this package's errors, besides "usage" for wrong [Options].
 const (
-	CodeUnsteady   = "unsteady"    // leaders changed during every attempt at a measurement
+	CodeUnsteady   = "unsteady"    // no attempt at a measurement had a steady leader
 	CodeNotDelayed = "not_delayed" // an answer came sooner than the injected delay allows
 )
 
@@ -181,7 +185,10 @@ const (
 	defaultName  = "deliberd, HTTP, attested"
 	attempts     = 5 // at one measurement
 	attemptLimit = 15 * time.Minute
+	startLimit   = time.Minute // for a cluster of deliberd, which may never recover from overloading its machine
 )
+
+var errSlowStart = fmt.Errorf("the cluster did not start within %s", startLimit)
 
 // Write is one operation of the workload.
 type Write struct {
@@ -281,8 +288,8 @@ func (r *Report) restart(ctx context.Context, n int, peers Peers) (err error) {
 	return err
 }
 
-// onNewClusters calls measure with a new cluster of each system, and begins again
-// if a leader has changed meanwhile. what names the measurement if no attempt is steady.
+// onNewClusters calls measure with a new cluster of each system, and begins again if deliberd
+// does not start in time or a leader has changed meanwhile. what names the measurement if no attempt is steady.
 func onNewClusters(ctx context.Context, what, scratch string, systems []System, measure func(context.Context, []Cluster) error) (err error) {
 	for range attempts {
 		var again bool
@@ -290,7 +297,7 @@ func onNewClusters(ctx context.Context, what, scratch string, systems []System, 
 			return err
 		}
 	}
-	message := fmt.Sprintf("a leader changed in each of %d attempts to measure %s", attempts, what)
+	message := fmt.Sprintf("none of %d attempts to measure %s had a steady leader", attempts, what)
 	if err != nil {
 		message += fmt.Sprintf(" (the last one failed: %v)", err)
 	}
@@ -310,7 +317,9 @@ func attempt(ctx context.Context, scratch string, systems []System, measure func
 			clusters[i], errs[i] = systems[i](ctx, filepath.Join(dir, fmt.Sprint(i)))
 		})
 	})
-	if err = errors.Join(errs...); err == nil {
+	err = errors.Join(errs...)
+	again = errors.Is(err, errSlowStart)
+	if err == nil {
 		err = measure(ctx, clusters)
 		again = ctx.Err() == nil && slices.ContainsFunc(clusters, func(c Cluster) bool { return !c.Steady() })
 	}

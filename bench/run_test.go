@@ -174,6 +174,19 @@ func TestAMeasurementIsRepeatedWhenALeaderChanged(t *testing.T) {
 	wantText(t, err.Error(), "31 voters", "a write was refused")
 }
 
+func TestAMeasurementIsRepeatedOnlyAfterAStartThatWasSlow(t *testing.T) {
+	for failure, want := range map[error]int{errSlowStart: attempts, errors.New("the port is in use"): 1} {
+		starts := 0
+		err := onNewClusters(t.Context(), "writes", t.TempDir(), []System{func(context.Context, string) (Cluster, error) {
+			starts++
+			return nil, failure
+		}}, nil)
+		if wantText(t, fmt.Sprint(err), failure.Error()); starts != want {
+			t.Errorf("%v: %d starts, want %d", failure, starts, want)
+		}
+	}
+}
+
 func TestAClusterIsNotMeasuredWhileANodeLacksALink(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()

@@ -59,16 +59,24 @@ func onNewSubject(ctx context.Context, what, scratch string, cfg embedded.Config
 	})
 }
 
-func startSubject(ctx context.Context, cfg embedded.Config) (*subject, error) {
+// startSubject fails with errSlowStart if the cluster cannot be measured within startLimit.
+func startSubject(ctx context.Context, cfg embedded.Config) (_ *subject, err error) {
+	starting, cancel := context.WithTimeout(ctx, startLimit)
+	defer cancel()
+	defer func() {
+		if err != nil && starting.Err() != nil && ctx.Err() == nil {
+			err = fmt.Errorf("%w: %w", errSlowStart, err)
+		}
+	}()
 	cfg.Logger = slog.New(slog.DiscardHandler)
-	c, err := embedded.Start(ctx, cfg)
+	c, err := embedded.Start(starting, cfg)
 	if err != nil {
 		return nil, err
 	}
 	s := &subject{cluster: c, dir: cfg.Dir}
 	s.ctx, s.fail = context.WithCancelCause(api.WithFinality(ctx, api.Ordered))
-	if err = s.awaitLinks(ctx); err == nil {
-		err = s.awaitLeader(ctx)
+	if err = s.awaitLinks(starting); err == nil {
+		err = s.awaitLeader(starting)
 	}
 	if err != nil {
 		return nil, errors.Join(err, s.Close())

@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
-// Size is deliberd alone with one number of voters, measured in every second restart.
+// Size is deliberd alone with one number of voters, measured in every second restart. Its loads have no rows if
+// so many voters had no steady leader on this machine.
 type Size struct {
 	Voters int     `json:"voters"`
 	Loads  [2]Load `json:"loads"` // one client, and many; the rows are ordered and attested writes
@@ -26,13 +28,13 @@ func (r *Report) voterCPU(voters int) Estimate {
 // voterGrowth is voterCPU relative to a cluster of [Nodes].
 func (r *Report) voterGrowth(voters int) Estimate { return r.voterCPU(voters).over(r.voterCPU(Nodes)) }
 
+func (s Size) unsteady() bool { return len(s.Loads[0].Rows) == 0 }
+
 // measureVoters uses fewer turns than the comparison, because large clusters are slow on one machine.
 func (r *Report) measureVoters(ctx context.Context, restart int) error {
 	o := r.Options
-	sizes, _ := o.sizes() // checked before the run
 	loads := []load{{clients: 1, writes: (o.Serial + 1) / 2, turns: 2}, {clients: o.Clients, writes: o.Clients * o.Each, turns: 1}}
-	for i, voters := range sizes {
-		var tallies [][]tally
+	return r.addSizes(func(voters int) (tallies [][]tally, _ error) {
 		err := onNewSubject(ctx, fmt.Sprintf("%d voters", voters), o.Scratch, embedded.Config{Nodes: voters}, func(ctx context.Context, s *subject) (err error) {
 			if s.register(o.Clients); s.err() != nil {
 				return s.err()
@@ -40,11 +42,28 @@ func (r *Report) measureVoters(ctx context.Context, restart int) error {
 			tallies, err = underEachLoad(ctx, []Cluster{s}, loads, restart/2, s.workload)
 			return err
 		})
+		return tallies, err
+	})
+}
+
+// addSizes adds one restart of each size. A large cluster that is unsteady is given up for the whole run, and loses its
+// earlier values, because those would come only from the restarts in which the machine was fast.
+func (r *Report) addSizes(measure func(voters int) ([][]tally, error)) error {
+	sizes, _ := r.Options.sizes() // checked before the run
+	for i, voters := range sizes {
+		empty := Size{voters, [2]Load{{Clients: 1}, {Clients: r.Options.Clients}}}
+		if i == len(r.Sizes) {
+			r.Sizes = append(r.Sizes, empty)
+		} else if r.Sizes[i].unsteady() {
+			continue
+		}
+		tallies, err := measure(voters)
+		if refusal, ok := machine.IsRefusal(err); ok && refusal.Code == CodeUnsteady && voters > Nodes {
+			r.Sizes[i] = empty
+			continue
+		}
 		if err != nil {
 			return err
-		}
-		if i == len(r.Sizes) {
-			r.Sizes = append(r.Sizes, Size{voters, [2]Load{{Clients: 1}, {Clients: o.Clients}}})
 		}
 		for k, t := range tallies {
 			r.Sizes[i].Loads[k].add(t)

@@ -100,8 +100,8 @@
 // divides the CPU time per voter by that with four voters in the same restart.
 //
 // Every two voters exchange messages even when idle, so 31 of them can fill two slow cores. Their timeouts then expire,
-// and the retries keep the cores full. If a size above four has no steady leader in five attempts, its row says so and
-// the run continues.
+// and the retries keep the cores full. If a size above four has no steady leader in five attempts, or twice does not
+// start, the report says so and has no figures for it, and the run continues.
 //
 // # Where the time goes
 //
@@ -186,9 +186,10 @@ const (
 	attempts     = 5 // at one measurement
 	attemptLimit = 15 * time.Minute
 	startLimit   = time.Minute // for a cluster of deliberd, which may never recover from overloading its machine
+	slowStarts   = 2           // end the attempts, because each takes so long
 )
 
-var errSlowStart = fmt.Errorf("the cluster did not start within %s", startLimit)
+var errSlowStart = errors.New("the cluster did not start in time")
 
 // Write is one operation of the workload.
 type Write struct {
@@ -291,17 +292,21 @@ func (r *Report) restart(ctx context.Context, n int, peers Peers) (err error) {
 // onNewClusters calls measure with a new cluster of each system, and begins again if deliberd
 // does not start in time or a leader has changed meanwhile. what names the measurement if no attempt is steady.
 func onNewClusters(ctx context.Context, what, scratch string, systems []System, measure func(context.Context, []Cluster) error) (err error) {
-	for range attempts {
+	made, slow := 0, 0
+	for ; made < attempts && slow < slowStarts; made++ {
 		var again bool
 		if again, err = attempt(ctx, scratch, systems, measure); !again {
 			return err
 		}
+		if errors.Is(err, errSlowStart) {
+			slow++
+		}
 	}
-	message := fmt.Sprintf("none of %d attempts to measure %s had a steady leader", attempts, what)
+	message := fmt.Sprintf("none of %d attempts to measure %s had a steady leader", made, what)
 	if err != nil {
 		message += fmt.Sprintf(" (the last one failed: %v)", err)
 	}
-	return machine.Refuse(CodeUnsteady, "run it on a quieter machine, or with fewer --clients or --voters", "%s", message)
+	return machine.Refuse(CodeUnsteady, "run it on a quieter machine or with fewer --clients", "%s", message)
 }
 
 func attempt(ctx context.Context, scratch string, systems []System, measure func(context.Context, []Cluster) error) (again bool, err error) {

@@ -40,7 +40,7 @@ func startFixture(b *testing.B, cfg embedded.Config, limit time.Duration) fixtur
 	ctx, cancel := context.WithTimeout(b.Context(), limit)
 	b.Cleanup(cancel)
 	cfg.Dir = b.TempDir()
-	s, err := startSubject(ctx, cfg)
+	s, err := startSubject(ctx, cfg, limit)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -33,6 +33,8 @@ type Report struct {
 	Targets            []Target `json:"targets,omitempty"`
 	// Distant is at Options.Rate, with Options.Distance between the nodes and clients at each; its Clients is 0.
 	Distant Load `json:"distant,omitzero"`
+	// Unsteady are the sizes of Options.Voters that are missing from Sizes.
+	Unsteady []UnsteadySize `json:"unsteady,omitempty"`
 }
 
 // Relative is one figure of deliberd beside that of a baseline.

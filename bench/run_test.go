@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -175,7 +176,7 @@ func TestAMeasurementIsRepeatedWhenALeaderChanged(t *testing.T) {
 }
 
 func TestAMeasurementIsRepeatedOnlyAfterAStartThatWasSlow(t *testing.T) {
-	for failure, want := range map[error]int{errSlowStart: attempts, errors.New("the port is in use"): 1} {
+	for failure, want := range map[error]int{errSlowStart: slowStarts, errors.New("the port is in use"): 1} {
 		starts := 0
 		err := onNewClusters(t.Context(), "writes", t.TempDir(), []System{func(context.Context, string) (Cluster, error) {
 			starts++
@@ -187,10 +188,33 @@ func TestAMeasurementIsRepeatedOnlyAfterAStartThatWasSlow(t *testing.T) {
 	}
 }
 
+// noLinks is a network on which no node reaches another.
+type noLinks struct{}
+
+func (noLinks) DialContext(context.Context, string, string) (net.Conn, error) {
+	return nil, errors.New("no route")
+}
+
+func TestAStartIsSlowOnlyIfItsOwnLimitHasPassed(t *testing.T) {
+	start := func(ctx context.Context, limit time.Duration) error {
+		isolate := func(_ int, c *node.Config) { c.Dialer = noLinks{} }
+		_, err := startSubject(ctx, embedded.Config{Nodes: 2, Dir: t.TempDir(), Tune: isolate}, limit)
+		return err
+	}
+	if err := start(t.Context(), 200*time.Millisecond); !errors.Is(err, errSlowStart) {
+		t.Errorf("after the limit: %v", err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	defer cancel()
+	if err := start(ctx, attemptLimit); err == nil || errors.Is(err, errSlowStart) {
+		t.Errorf("after the end of the run: %v", err)
+	}
+}
+
 func TestAClusterIsNotMeasuredWhileANodeLacksALink(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	s, err := startSubject(ctx, embedded.Config{Nodes: Nodes, Dir: t.TempDir()})
+	s, err := startSubject(ctx, embedded.Config{Nodes: Nodes, Dir: t.TempDir()}, attemptLimit)
 	must(t, err)
 	defer func() { must(t, s.Close()) }()
 	want := "no direct connection to " + s.cluster.Node(Nodes-1).ID()

@@ -48,7 +48,7 @@ const loopback = "127.0.0.1:0"
 func subjectOf(cfg embedded.Config) System {
 	return func(ctx context.Context, dir string) (Cluster, error) {
 		cfg.Dir = dir
-		return startSubject(ctx, cfg)
+		return startSubject(ctx, cfg, startLimit)
 	}
 }
 
@@ -59,9 +59,9 @@ func onNewSubject(ctx context.Context, what, scratch string, cfg embedded.Config
 	})
 }
 
-// startSubject fails with errSlowStart if the cluster cannot be measured within startLimit.
-func startSubject(ctx context.Context, cfg embedded.Config) (_ *subject, err error) {
-	starting, cancel := context.WithTimeout(ctx, startLimit)
+// startSubject fails with errSlowStart if the cluster cannot be measured within the limit.
+func startSubject(ctx context.Context, cfg embedded.Config, limit time.Duration) (_ *subject, err error) {
+	starting, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	defer func() {
 		if err != nil && starting.Err() != nil && ctx.Err() == nil {

@@ -19,6 +19,9 @@ func (r *Report) Tables() string {
 			writeTable(&b, rows)
 		}
 	}
+	for _, u := range r.Unsteady {
+		fmt.Fprintf(&b, "\nThere are no figures for %d voters, which may be too many for this machine: %s.\n", u.Voters, u.Reason)
+	}
 	return b.String()
 }
 
@@ -106,10 +109,6 @@ func (r *Report) verdictTable() [][]string {
 func (r *Report) sizeTable() [][]string {
 	rows := [][]string{{"voters", "ordered p50, µs", "attested p50, µs", "attested writes/s", "CPU/write, µs", "per voter", "relative to 4"}}
 	for _, s := range r.Sizes {
-		if s.unsteady() {
-			rows = append(rows, []string{fmt.Sprint(s.Voters), "no steady leader on this machine", "", "", "", "", ""})
-			continue
-		}
 		serial, many := s.Loads[0].Rows, s.Loads[1].Rows[1]
 		rows = append(rows, []string{fmt.Sprint(s.Voters), serial[0].P50.point(), serial[1].P50.point(),
 			many.Throughput.point(), many.CPU.point(), r.voterCPU(s.Voters).point(), r.voterGrowth(s.Voters).point()})

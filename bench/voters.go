@@ -3,16 +3,22 @@ package bench
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
-// Size is deliberd alone with one number of voters, measured in every second restart. Its loads have no rows if
-// so many voters had no steady leader on this machine.
+// Size is deliberd alone with one number of voters, measured in every second restart.
 type Size struct {
 	Voters int     `json:"voters"`
 	Loads  [2]Load `json:"loads"` // one client, and many; the rows are ordered and attested writes
+}
+
+// UnsteadySize is a number of voters that has no figures, because the cluster had no steady leader.
+type UnsteadySize struct {
+	Voters int    `json:"voters"`
+	Reason string `json:"reason"`
 }
 
 // voterCPU is the CPU time of one voter for an attested write of many clients; empty if that size was not measured.
@@ -27,8 +33,6 @@ func (r *Report) voterCPU(voters int) Estimate {
 
 // voterGrowth is voterCPU relative to a cluster of [Nodes].
 func (r *Report) voterGrowth(voters int) Estimate { return r.voterCPU(voters).over(r.voterCPU(Nodes)) }
-
-func (s Size) unsteady() bool { return len(s.Loads[0].Rows) == 0 }
 
 // measureVoters uses fewer turns than the comparison, because large clusters are slow on one machine.
 func (r *Report) measureVoters(ctx context.Context, restart int) error {
@@ -50,23 +54,26 @@ func (r *Report) measureVoters(ctx context.Context, restart int) error {
 // earlier values, because those would come only from the restarts in which the machine was fast.
 func (r *Report) addSizes(measure func(voters int) ([][]tally, error)) error {
 	sizes, _ := r.Options.sizes() // checked before the run
-	for i, voters := range sizes {
-		empty := Size{voters, [2]Load{{Clients: 1}, {Clients: r.Options.Clients}}}
-		if i == len(r.Sizes) {
-			r.Sizes = append(r.Sizes, empty)
-		} else if r.Sizes[i].unsteady() {
+	for _, voters := range sizes {
+		if slices.ContainsFunc(r.Unsteady, func(u UnsteadySize) bool { return u.Voters == voters }) {
 			continue
 		}
+		same := func(s Size) bool { return s.Voters == voters }
 		tallies, err := measure(voters)
 		if refusal, ok := machine.IsRefusal(err); ok && refusal.Code == CodeUnsteady && voters > Nodes {
-			r.Sizes[i] = empty
+			r.Sizes = slices.DeleteFunc(r.Sizes, same)
+			r.Unsteady = append(r.Unsteady, UnsteadySize{voters, refusal.Message})
 			continue
 		}
 		if err != nil {
 			return err
 		}
+		if !slices.ContainsFunc(r.Sizes, same) {
+			r.Sizes = append(r.Sizes, Size{voters, [2]Load{{Clients: 1}, {Clients: r.Options.Clients}}})
+		}
+		size := &r.Sizes[slices.IndexFunc(r.Sizes, same)]
 		for k, t := range tallies {
-			r.Sizes[i].Loads[k].add(t)
+			size.Loads[k].add(t)
 		}
 	}
 	return nil

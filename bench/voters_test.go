@@ -42,7 +42,7 @@ func TestAnUnsteadySizeIsGivenUpAndTheOthersAreReported(t *testing.T) {
 	if slices.ContainsFunc(r.targets(), func(t Target) bool { return strings.Contains(t.Name, "31 voters") }) {
 		t.Error("the target for 31 voters is still reported")
 	}
-	wantText(t, r.Tables(), "| 31     | no steady leader on this machine |")
+	wantText(t, r.Tables(), "| 7      |", "no figures for 31 voters, which may be too many for this machine: no steady leader.")
 }
 
 func TestOnlyALargeSizeThatIsUnsteadyIsGivenUp(t *testing.T) {

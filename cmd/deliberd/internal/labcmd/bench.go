@@ -24,7 +24,8 @@ verdicts, distant nodes under load, Coalition throughput, disk usage and larger
 clusters. No running cluster is used.
 
 The default settings take about ten minutes, and --quick under one. Keep the machine
-otherwise idle.`,
+otherwise idle. A cluster of 31 voters needs about 1.1 GB of scratch space. If a size is
+too large for the machine, the run gives it up after a few minutes, and reports the rest.`,
 		Example: `  deliberd bench --quick
   deliberd bench --quick --voters 4,7,10
   deliberd bench --scratch /var/tmp --out results`,
@@ -33,7 +34,7 @@ otherwise idle.`,
 			defer interrupt.CleansUp("removing the benchmark's clusters")()
 			report, err := bench.Run(cmd.Context(), o, func(n int) { fmt.Fprintf(a.Err, "restart %d of %d\n", n, o.Restarts) })
 			if err != nil && cmd.Context().Err() != nil {
-				return machine.Refuse("interrupted", "fewer --restarts take less time", "the benchmark was interrupted")
+				return machine.Refuse("interrupted", "fewer --restarts or --voters take less time", "the benchmark was interrupted")
 			}
 			if err != nil {
 				return err

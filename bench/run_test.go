@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -188,26 +189,38 @@ func TestAMeasurementIsRepeatedOnlyAfterAStartThatWasSlow(t *testing.T) {
 	}
 }
 
-// noLinks is a network on which no node reaches another.
-type noLinks struct{}
+// refusing is a dialer that does not reach one address.
+type refusing struct{ address *string }
 
-func (noLinks) DialContext(context.Context, string, string) (net.Conn, error) {
-	return nil, errors.New("no route")
+func (d refusing) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	if address == *d.address {
+		return nil, errors.New("no route")
+	}
+	return new(net.Dialer).DialContext(ctx, network, address)
+}
+
+// withoutOneLink is a cluster whose first two nodes reach each other only through a relay.
+func withoutOneLink(t *testing.T) embedded.Config {
+	var addresses [2]string
+	return embedded.Config{Nodes: Nodes, Dir: t.TempDir(), Tune: func(i int, c *node.Config) {
+		if i < len(addresses) {
+			addresses[i], c.Dialer = "127.0.0.1:"+path.Base(c.Listen[0]), refusing{&addresses[1-i]}
+		}
+	}}
 }
 
 func TestAStartIsSlowOnlyIfItsOwnLimitHasPassed(t *testing.T) {
-	start := func(ctx context.Context, limit time.Duration) error {
-		isolate := func(_ int, c *node.Config) { c.Dialer = noLinks{} }
-		_, err := startSubject(ctx, embedded.Config{Nodes: 2, Dir: t.TempDir(), Tune: isolate}, limit)
-		return err
-	}
-	if err := start(t.Context(), 200*time.Millisecond); !errors.Is(err, errSlowStart) {
-		t.Errorf("after the limit: %v", err)
+	t.Parallel()
+	if _, err := startSubject(t.Context(), withoutOneLink(t), 4*time.Second); !errors.Is(err, errSlowStart) {
+		t.Errorf("with a relayed link: %v", err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
-	if err := start(ctx, attemptLimit); err == nil || errors.Is(err, errSlowStart) {
+	if _, err := startSubject(ctx, withoutOneLink(t), attemptLimit); err == nil || errors.Is(err, errSlowStart) {
 		t.Errorf("after the end of the run: %v", err)
+	}
+	if _, err := startSubject(t.Context(), embedded.Config{Nodes: -1}, attemptLimit); err == nil || errors.Is(err, errSlowStart) {
+		t.Errorf("with a wrong size: %v", err)
 	}
 }
 

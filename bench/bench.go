@@ -100,8 +100,8 @@
 // divides the CPU time per voter by that with four voters in the same restart.
 //
 // Every two voters exchange messages even when idle, so 31 of them can fill two slow cores. Their timeouts then expire,
-// and the retries keep the cores full. If a size above four has no steady leader in five attempts, or twice does not
-// start, the report says so and has no figures for it, and the run continues.
+// and the retries keep the cores full. A size above four is given up if it has no steady leader in five attempts, twice
+// does not start, or is not measured within 15 minutes. The report then gives the reason instead of figures.
 //
 // # Where the time goes
 //
@@ -175,7 +175,7 @@ const Nodes = 4
 
 // Codes of this package's errors, besides "usage" for wrong [Options].
 const (
-	CodeUnsteady   = "unsteady"    // no attempt at a measurement had a steady leader
+	CodeUnsteady   = "unsteady"    // every attempt at a measurement was too slow or had a change of leader
 	CodeNotDelayed = "not_delayed" // an answer came sooner than the injected delay allows
 )
 
@@ -185,11 +185,19 @@ const (
 	defaultName  = "deliberd, HTTP, attested"
 	attempts     = 5 // at one measurement
 	attemptLimit = 15 * time.Minute
-	startLimit   = time.Minute // for a cluster of deliberd, which may never recover from overloading its machine
-	slowStarts   = 2           // end the attempts, because each takes so long
 )
 
-var errSlowStart = errors.New("the cluster did not start in time")
+// A cluster that overloads its machine may never recover, so its start has a limit too. Waiting for a limit takes
+// long, so a measurement is given up after two slow starts, or after one attempt that has reached its limit.
+const (
+	startLimit = time.Minute
+	slowStarts = 2
+)
+
+var (
+	errSlowStart   = errors.New("the cluster did not start in time")
+	errSlowAttempt = errors.New("the measurement did not end in time")
+)
 
 // Write is one operation of the workload.
 type Write struct {
@@ -292,8 +300,7 @@ func (r *Report) restart(ctx context.Context, n int, peers Peers) (err error) {
 // onNewClusters calls measure with a new cluster of each system, and begins again if deliberd
 // does not start in time or a leader has changed meanwhile. what names the measurement if no attempt is steady.
 func onNewClusters(ctx context.Context, what, scratch string, systems []System, measure func(context.Context, []Cluster) error) (err error) {
-	made, slow := 0, 0
-	for ; made < attempts && slow < slowStarts; made++ {
+	for made, slow := 0, 0; made < attempts && slow < slowStarts && !errors.Is(err, errSlowAttempt); made++ {
 		var again bool
 		if again, err = attempt(ctx, scratch, systems, measure); !again {
 			return err
@@ -302,7 +309,7 @@ func onNewClusters(ctx context.Context, what, scratch string, systems []System, 
 			slow++
 		}
 	}
-	message := fmt.Sprintf("none of %d attempts to measure %s had a steady leader", made, what)
+	message := fmt.Sprintf("every attempt to measure %s was too slow or had a change of leader", what)
 	if err != nil {
 		message += fmt.Sprintf(" (the last one failed: %v)", err)
 	}
@@ -310,7 +317,7 @@ func onNewClusters(ctx context.Context, what, scratch string, systems []System, 
 }
 
 func attempt(ctx context.Context, scratch string, systems []System, measure func(context.Context, []Cluster) error) (again bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, attemptLimit)
+	ctx, cancel := context.WithTimeoutCause(ctx, attemptLimit, errSlowAttempt)
 	defer cancel()
 	dir, err := os.MkdirTemp(scratch, "deliberd-bench-")
 	if err != nil {
@@ -327,6 +334,9 @@ func attempt(ctx context.Context, scratch string, systems []System, measure func
 	if err == nil {
 		err = measure(ctx, clusters)
 		again = ctx.Err() == nil && slices.ContainsFunc(clusters, func(c Cluster) bool { return !c.Steady() })
+	}
+	if err != nil && errors.Is(context.Cause(ctx), errSlowAttempt) {
+		again, err = true, fmt.Errorf("%w: %w", errSlowAttempt, err)
 	}
 	for i, c := range clusters {
 		if errs[i] == nil {

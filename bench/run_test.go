@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -187,6 +188,26 @@ func TestAMeasurementIsRepeatedOnlyAfterAStartThatWasSlow(t *testing.T) {
 			t.Errorf("%v: %d starts, want %d", failure, starts, want)
 		}
 	}
+}
+
+func TestAMeasurementThatDoesNotEndIsUnsteadyUnlessTheRunHasEnded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := new(fake)
+		hang := func(ctx context.Context) error {
+			return onNewClusters(ctx, "31 voters", t.TempDir(), []System{f.start}, func(ctx context.Context, _ []Cluster) error {
+				<-ctx.Done()
+				return ctx.Err()
+			})
+		}
+		if wantCode(t, hang(t.Context()), CodeUnsteady); f.closed != 1 {
+			t.Errorf("%d attempts, want one", f.closed)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if err := hang(ctx); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("after the end of the run: %v", err)
+		}
+	})
 }
 
 // refusing is a dialer that does not reach one address.

@@ -15,7 +15,7 @@ type Size struct {
 	Loads  [2]Load `json:"loads"` // one client, and many; the rows are ordered and attested writes
 }
 
-// UnsteadySize is a number of voters that has no figures, because the cluster had no steady leader.
+// UnsteadySize is a number of voters that has no figures, because its measurement failed with [CodeUnsteady].
 type UnsteadySize struct {
 	Voters int    `json:"voters"`
 	Reason string `json:"reason"`

@@ -25,7 +25,7 @@ clusters. No running cluster is used.
 
 The default settings take about ten minutes, and --quick under one. Keep the machine
 otherwise idle. A cluster of 31 voters needs about 1.1 GB of scratch space. If a size is
-too large for the machine, the run gives it up after a few minutes, and reports the rest.`,
+too large for the machine, the run waits for it to time out, and then reports the rest.`,
 		Example: `  deliberd bench --quick
   deliberd bench --quick --voters 4,7,10
   deliberd bench --scratch /var/tmp --out results`,

@@ -71,7 +71,7 @@ checksum:
 
 snapshot:
   # Debian reads -dev as ~dev, so it sorts a snapshot before the next release, and snapshots by their commit time.
-  version_template: '0.6.0-dev+git{{ .CommitTimestamp }}.{{ .ShortCommit }}'
+  version_template: '0.7.0-dev+git{{ .CommitTimestamp }}.{{ .ShortCommit }}'
 
 changelog:
   disable: true

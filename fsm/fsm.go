@@ -17,8 +17,8 @@ import (
 // it speaks all before it. The version in force is in the state, where a logged
 // action raises it ([Membership.Version]). A node whose build lacks it stops.
 //
-// Versions 1 to 4 are released, so their rules never change. New rules go under version 5.
-const Version = 5
+// Versions 1 to 5 are released, so their rules never change. New rules go under version 6.
+const Version = 6
 
 // Config assembles a state machine.
 type Config struct {

@@ -24,7 +24,7 @@ const (
 
 	// untagged is the version of source that no tag names, before its build metadata: the
 	// next release, marked as in development. The SDKs and the packages state the same.
-	untagged = "0.6.0-dev"
+	untagged = "0.7.0-dev"
 	// maxVersion is how many bytes of a version the other nodes accept.
 	maxVersion = 64
 )

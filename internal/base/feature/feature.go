@@ -168,7 +168,7 @@ const (
 	RoomAnswers = 4
 )
 
-// Version 5, which may change until the next release.
+// Version 5, of release 0.6.0.
 const (
 	// Merit: deliberatic has the methods merit and specification, which a constitution can require. Merit comes with
 	// credit, quotations and measurements.
@@ -206,3 +206,5 @@ const (
 	// text differs from that if it has <, > or &.
 	CanonicalTasks = 5
 )
+
+// Version 6 may change until the next release. It has no feature yet.

@@ -80,7 +80,7 @@ class _Pools(Generic[Pool]):
         proxy, trusted = proxy_for(node), _trusted(self._cacert())
         if pool := self._by_proxy.get(proxy):
             return pool
-        headers = {"User-Agent": "deliberd/0.6.0.dev0 (python)"}
+        headers = {"User-Agent": "deliberd/0.7.0.dev0 (python)"}
         try:
             pool = self._make(verify=trusted, proxy=proxy, trust_env=False, headers=headers)
         except (ImportError, ValueError, httpx.InvalidURL) as error:

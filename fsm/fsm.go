@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/archive"
@@ -18,7 +19,7 @@ import (
 // action raises it ([Membership.Version]). A node whose build lacks it stops.
 //
 // Versions 1 to 5 are released, so their rules never change. New rules go under version 6.
-const Version = 6
+const Version = feature.Latest
 
 // Config assembles a state machine.
 type Config struct {

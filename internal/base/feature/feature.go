@@ -9,6 +9,9 @@
 // entries are replayed under their own rules.
 package feature
 
+// Latest is the newest version of the state machine. It grows with each release, so a rule must never compare with it.
+const Latest = 6
+
 // Version 2, of release 0.3.0.
 const (
 	// ZIP215: fsm verifies actions by ZIP-215, which allows batches, and not by the strict rules of Ed25519.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func problemsOf(list []bounce.Finding) string {
@@ -80,9 +81,7 @@ func TestAnAdjudicationNeedsAReasonedChoiceUnderEachNotesMarker(t *testing.T) {
 }
 
 func TestTheLargestHostileDocumentsAreJudgedWithinBounds(t *testing.T) {
-	if testing.Short() {
-		t.Skip("scans many megabytes")
-	}
+	testmode.E2E(t)
 	half := func(s string) string { return strings.Repeat(s, bounce.MaxDocument/2/len(s)-2) }
 	for _, document := range []string{half(" ") + half("[CLARIFY]"), "# " + half("a ") + half("\n[CLARIFY]"), "[CLARIFY]" + half("a\n") + half("`[")} {
 		began := time.Now()

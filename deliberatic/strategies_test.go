@@ -163,7 +163,7 @@ func TestNoStrategyOfOneMemberAchievesMoreThanAVote(t *testing.T) {
 	t.Parallel()
 	some, many := []float64{0, 1}, []float64{0, 0.3, 0.76, 1}
 	searches := []search{{[]float64{0.76, 0.76}, many, many}, {[]float64{1, 0.2}, many, many}, {[]float64{0.76, 0.3, 1}, some, []float64{1}}}
-	if testmode.Extended() {
+	if testmode.Long() {
 		searches = append(searches, search{[]float64{0.76, 0.76, 0.76}, many, many}, search{[]float64{0.76, 0.76, 0.76, 0.76}, some, []float64{1}},
 			search{[]float64{1, 0.3, 0.76, 0.5}, []float64{0.5}, []float64{0.3}})
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/acp/conform"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // reads changes the requests whose route has this ending.
@@ -148,8 +149,8 @@ var faults = []struct {
 func TestABrokenServerFailsExactlyTheLinesThatItBreaks(t *testing.T) {
 	for _, fault := range faults {
 		t.Run(fault.name, func(t *testing.T) {
-			if testing.Short() && fault.finding != "simultaneous" {
-				t.Skip("each fault is a whole run of the suite")
+			if fault.finding != "simultaneous" {
+				testmode.E2E(t) // each fault is a whole run of the suite
 			}
 			t.Parallel()
 			report, _, err := simulate(t, fault.behavior, func(target *conform.Target) { target.Wait = time.Second })

@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -74,9 +75,7 @@ func TestTheCommandsOfTheAskGuideWork(t *testing.T) {
 
 func TestAskWorksFromAnEmptyHomeWithADeadALimitedAndAHostileModel(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts processes")
-	}
+	testmode.E2E(t)
 	env, dir := askEnv(t, modelServer(t)), t.TempDir()
 	idle, open, err := os.Pipe()
 	if err != nil {
@@ -111,9 +110,7 @@ func TestAskWorksFromAnEmptyHomeWithADeadALimitedAndAHostileModel(t *testing.T) 
 
 func TestAVerifiedProofShowsWhoKeptTheirAnswerInARanking(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts processes")
-	}
+	testmode.E2E(t)
 	holds := func(answer string) modeltest.Model {
 		return modeltest.Always(modeltest.Say(fmt.Sprintf(`{"answer": %q, "same": [], "ranking": ["Stay"]}`, answer)))
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/sys/freeport"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // Blocks that begin with ```sh are commands that readers are told to run.
@@ -50,9 +51,7 @@ func follow(t *testing.T, docs ...string) string {
 // followWith is follow with further environment variables.
 func followWith(t *testing.T, env []string, docs ...string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts processes")
-	}
+	testmode.E2E(t)
 	var blocks [][][]byte
 	for _, doc := range docs {
 		text, err := os.ReadFile("../../" + doc)

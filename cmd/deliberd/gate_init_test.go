@@ -23,6 +23,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/toolcmd"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // desk is a user with an empty home directory, and the notes server.
@@ -32,9 +33,8 @@ type desk struct {
 }
 
 func newDesk(t *testing.T) *desk {
-	if t.Parallel(); testing.Short() {
-		t.Skip("starts processes")
-	}
+	testmode.E2E(t)
+	t.Parallel()
 	bin, err := buildOnce()
 	if err != nil {
 		t.Fatal(err)

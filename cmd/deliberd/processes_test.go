@@ -17,6 +17,7 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/testkit/harness"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // Tests in this file run the program as its users do: separate processes on
@@ -30,9 +31,7 @@ type lab struct {
 }
 
 func newLab(t *testing.T) *lab {
-	if testing.Short() {
-		t.Skip("starts processes")
-	}
+	testmode.E2E(t)
 	return newQuickLab(t)
 }
 

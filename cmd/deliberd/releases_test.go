@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 )
 
@@ -38,9 +39,8 @@ type upgraded struct {
 
 // afterEachRelease runs a test on its own copy of an archive of each release that has backups.
 func afterEachRelease(t *testing.T, name string, test func(*upgraded)) {
-	if t.Parallel(); testing.Short() {
-		t.Skip("starts processes")
-	}
+	testmode.E2E(t)
+	t.Parallel()
 	for _, commit := range releases.CommitsWith(name) {
 		if commit == releases.First || commit == releases.Second {
 			continue

@@ -47,9 +47,7 @@ func (l *lab) behind(f *forwarder.Forwarder, p *proc) *proc {
 }
 
 func TestCommandsOutlastSilentConnectionsAndIdleTimeouts(t *testing.T) {
-	if !testmode.Extended() {
-		t.Skip("waits in real time; see .ci/extended silence")
-	}
+	testmode.LongOnly(t)
 	l, p := deployLab(t)
 	var nat forwarder.Forwarder
 	natted, proxied := l.behind(&nat, p), l.behind(&forwarder.Forwarder{Idle: 10 * time.Second}, p)

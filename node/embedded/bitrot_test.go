@@ -209,10 +209,7 @@ func TestNoChangedByteOfAStoppedNodeLeadsToAWrongAnswer(t *testing.T) {
 		}
 	}
 	counts := map[string]int{}
-	changes := testmode.Size(6, 40)
-	if testmode.Extended() {
-		changes = 1000
-	}
+	changes := testmode.Scaled(6, 100)
 	for i := range changes {
 		name := kinds[i%2][random.IntN(len(kinds[i%2]))]
 		text, at := p.sound[name], -1

@@ -21,7 +21,7 @@ import pytest
 ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs/guide/services.md").read_text()
 SEED = int(os.environ.get("DELIBERD_SEED", "1"))
-PAIRS = [("py", "mjs")] + ([("py", "py"), ("mjs", "mjs")] if os.environ.get("DELIBERD_EXTENDED") else [])
+PAIRS = [("py", "mjs")] + ([("py", "py"), ("mjs", "mjs")] if os.environ.get("DELIBERD_LONG") else [])
 
 # The amount in cents, who votes how, and the status and the result that the request must end with.
 FATES = [

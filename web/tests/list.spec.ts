@@ -3,7 +3,7 @@ import { agents, clearRound, open, propose, toolCall } from "./decisions.js";
 import { button, expect, test } from "./fixtures.js";
 
 /** The extended form has 10,000 rounds, and also measures the page's longest task. */
-const extended = Boolean(process.env.DELIBERD_EXTENDED);
+const extended = Boolean(process.env.DELIBERD_LONG);
 const total = extended ? 10_000 : 500;
 
 async function openRounds(cluster: Cluster) {

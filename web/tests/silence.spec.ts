@@ -10,7 +10,7 @@ import { propose, toolCall } from "./decisions.js";
 import { button, expect, test } from "./fixtures.js";
 import { test as roomTest } from "./visitors.js";
 
-test.skip(process.env.DELIBERD_EXTENDED !== "1", "see .ci/extended silence");
+test.skip(!process.env.DELIBERD_LONG, "it runs with DELIBERD_LONG=1");
 test.use({ ignoreHTTPSErrors: true });
 test.describe.configure({ mode: "parallel" });
 

@@ -12,7 +12,7 @@ import { button, expect, phone, verified } from "./fixtures.js";
 import { startProvider, type Account } from "./sso-provider.js";
 import { test as base } from "./sso-service.js";
 
-const extended = process.env.DELIBERD_EXTENDED === "1";
+const extended = Boolean(process.env.DELIBERD_LONG);
 
 const test = base.extend<{ accounts: Map<string, Account> }>({
   async accounts({ ssoUrl, startSso }, use) {
@@ -94,7 +94,7 @@ test("a person signs in, renews with one press, keeps their passkey, and is lock
 });
 
 test("a person enrols their laptop's agent, and their redirect signs no other browser in", async ({ cluster, page, browser, accounts }) => {
-  test.skip(!extended, "it runs with DELIBERD_EXTENDED=1");
+  test.skip(!extended, "it runs with DELIBERD_LONG=1");
   const policy = "server: coding-agents\notherwise: allow\n";
   await setRecord(cluster, { domain: "team.agents", policy });
   let redirect = "";

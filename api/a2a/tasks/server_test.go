@@ -24,6 +24,7 @@ import (
 	"github.com/deliberd/deliberd/api/a2a/tasks/taskstest"
 	"github.com/deliberd/deliberd/api/a2a/tck"
 	"github.com/deliberd/deliberd/api/outbound"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -151,9 +152,7 @@ func TestOneCallersOpenCallsAreBounded(t *testing.T) {
 }
 
 func TestAPageOfLargeTasksEndsEarly(t *testing.T) {
-	if testing.Short() {
-		t.Skip("parses megabytes, which is slow under the race detector")
-	}
+	testmode.E2E(t)
 	c, _ := serve(t, tasks.Config{})
 	for range 6 {
 		c.Call("SendMessage", O{"message": O{"messageId": "m", "role": "user", "parts": []O{{"text": strings.Repeat("x", 900_000)}}}, "configuration": O{"history_length": 0}})

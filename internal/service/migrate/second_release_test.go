@@ -9,14 +9,13 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/p2p"
 )
 
 func TestTheProceduresWithTheSecondReleasesProgram(t *testing.T) {
-	if os.Getenv("DELIBERD_UPGRADE") == "" {
-		t.Skip("builds e12b547: run .ci/extended upgrade")
-	}
+	testmode.LongOnly(t)
 	t.Parallel()
 	follow(t, "e12b547", map[string]func(*lab){
 		"killed under load at different entries": (*lab).migrateUnequal,

@@ -119,18 +119,12 @@ func (s scratch) wantExplained(t *testing.T, shell []string, text string) {
 }
 
 func TestPartsAreWhatRealShellsRun(t *testing.T) {
-	lines := testmode.Size(80, 2000)
-	if testmode.Extended() {
-		lines = 20_000
-	}
+	lines := testmode.Scaled(80, 2000)
 	compareLines(t, lines, (*generator).line)
 }
 
 func TestPartsFollowTheControlFlowOfRealShells(t *testing.T) {
-	lines := testmode.Size(40, 1000)
-	if testmode.Extended() {
-		lines = 6000
-	}
+	lines := testmode.Scaled(40, 1000)
 	compareLines(t, lines, (*generator).flowLine)
 }
 
@@ -165,10 +159,7 @@ func compareLines(t *testing.T, lines int, generate func(*generator) string) {
 
 // Most differences between the shells are within words, so one shell runs many commands, with functions for stubs.
 func TestWordsAreWhatRealShellsPass(t *testing.T) {
-	batches := testmode.Size(1, 40)
-	if testmode.Extended() {
-		batches = 400
-	}
+	batches := testmode.Scaled(1, 40)
 	const stubs = `ok() { printf '%s\1' "$@" >>"$LOG"; }; git() { ok "$@"; }; x=a; y=b.go
 		for line; do (eval "$line"; wait); printf '\2' >>"$LOG"; done`
 	inEachShell(t, func(t *testing.T, shell []string, s scratch, g *generator) {

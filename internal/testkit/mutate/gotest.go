@@ -14,10 +14,10 @@ var (
 	passedTest = regexp.MustCompile(`(?m)^--- PASS: `)
 )
 
-// Tests runs the full form of a package's tests whose whole name matches a pattern, with the build tags in the
-// header's field Tags. The finding is the name of the first that fails.
+// Tests runs the full form of a package's tests whose whole name matches a pattern, with the build tag e2e and
+// those in the header's field Tags. The finding is the name of the first that fails.
 func (t *Trial) Tests(ctx context.Context, pkg, pattern string) error {
-	tags := t.Header.Get("Tags")
+	tags := "e2e," + t.Header.Get("Tags")
 	failed, err := t.Tree.test(ctx, pkg, tags, pattern)
 	if failed == "" {
 		return err

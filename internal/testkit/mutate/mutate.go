@@ -11,7 +11,7 @@
 //
 // The field Check says what must fail:
 //
-//   - test PACKAGE TEST...: One of these tests, with DELIBERD_LONG=1 and the build tags of a field Tags:. A run that
+//   - test PACKAGE TEST...: One of these tests, with DELIBERD_LONG=1, the tag e2e and those of a field Tags:. A run that
 //     exceeds its time limit or crashes outside the test does not count. The command is go run ./pbft/mutants.
 //   - sim PROTOCOL: An oracle of that simulation. The command is the same.
 //   - virtual PROMISE...: One of these promises, under the field Seeds: or the mutant's stored plan. The command is go

@@ -28,9 +28,7 @@ type site struct {
 var namespaces atomic.Int32
 
 func newInternet(t *testing.T) *internet {
-	if !testmode.Extended() {
-		t.Skip("takes minutes: run it with .ci/extended networks")
-	}
+	testmode.LongOnly(t)
 	probe := exec.Command("unshare", "--net", "--mount", "sh", "-c", "ip link add type veth && nft add table probe")
 	if out, err := probe.CombinedOutput(); err != nil {
 		t.Skipf("needs iproute2, nftables and the right to make network namespaces: %v: %s", err, out)

@@ -1,36 +1,3 @@
-// Package testmode tells tests how long to run and which seed to use.
-//
-// By default every run of the tests is the same: campaigns take their short
-// form and the seed is 1. DELIBERD_LONG=1 selects the full form of every
-// campaign, and DELIBERD_SEED=N another seed. Importing the package also seeds
-// the property tests of pgregory.net/rapid; its own flag and variable win.
-//
-// .ci/long finds the campaigns in the source, so call [Size], [Cases] and
-// [LongOnly] in the body of the Test function itself, not in a helper.
-//
-// # Writing fast tests
-//
-// These habits keep the suite short:
-//
-//   - Wait for conditions, not for a fixed time, and call t.Parallel().
-//   - In a package of the quick tier, a slow test skips if testing.Short() is true. .ci/run runs it in its next step.
-//     newLab and follow in cmd/deliberd skip by themselves.
-//   - Size a campaign with testmode.Size(short, full), a slow property test with testmode.Cases(t, short), or skip it
-//     with testmode.LongOnly(t). Make the call in the body of the test function, where .ci/long finds it.
-//   - Draw random values from testmode.Seed(t), which logs the seed. Import internal/testkit/testmode in a package that
-//     uses rapid or allocates much. It seeds rapid, keeps the number of cases the same with -short, and makes the
-//     garbage collector run less often.
-//   - For clusters of processes use internal/testkit/harness, as deliberd jepsen does. It reserves ports, and prints
-//     the nodes' logs when a test fails.
-//   - Start clusters with testcluster.Start(t, cfg), or with testcluster.Open for one that outlives a test. With the
-//     default timing each start waits at least two seconds for an election.
-//   - If the node imports a package, put that package's tests with running nodes into its subdirectory integration.
-//     Beside tests that use the package's private names, they would make go test, vet and staticcheck process the whole
-//     node again.
-//   - In cmd/deliberd the test binary doubles as the program (buildOnce). Tests with newShell change the working
-//     directory and so run serially; begin a slow one with if ranAlone(t) { return }.
-//   - Write small fixtures of your own. Only other projects' data belongs in ../shared, and vectors.Reference finds it
-//     there.
 package testmode
 
 import (
@@ -39,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -58,29 +24,14 @@ func init() {
 			panic(err)
 		}
 	}
-	if undoesShort() {
-		multiplyDefault("rapid.checks", shortChecksDivisor)
-		multiplyDefault("rapid.steps", shortStepsDivisor)
+}
+
+// E2E skips a test that starts processes or takes long, unless the build tag e2e is set.
+func E2E(t testing.TB) {
+	t.Helper()
+	if !hasE2ETag {
+		t.Skip("starts processes or takes long: run it with -tags e2e")
 	}
-}
-
-// With -short, rapid divides the number of cases and of steps by these.
-const (
-	shortChecksDivisor = 5
-	shortStepsDivisor  = 2
-)
-
-// undoesShort reports whether property tests must keep their size although go test was given -short.
-// The quick tier uses -short, and .ci/run does not run its property tests again.
-// It reads the arguments because init runs before they are parsed.
-func undoesShort() bool {
-	return slices.Contains(os.Args, "-test.short=true") && os.Getenv("RAPID_CHECKS") == ""
-}
-
-func multiplyDefault(name string, factor int) {
-	f := flag.Lookup(name)
-	f.DefValue = strconv.Itoa(f.Value.(flag.Getter).Get().(int) * factor)
-	_ = f.Value.Set(f.DefValue) // an integer is always accepted
 }
 
 // Seed is the seed of all randomized tests: DELIBERD_SEED, or 1.
@@ -91,36 +42,45 @@ func Seed(t testing.TB) int64 {
 	return seed()
 }
 
-// seed panics if the variable is not a positive integer.
-func seed() int64 {
-	text := os.Getenv("DELIBERD_SEED")
+func seed() int64 { return setting("DELIBERD_SEED", 1) }
+
+// scale is 0 for the short form of the campaigns, and otherwise the multiple of their full form.
+func scale() int { return int(setting("DELIBERD_LONG", 0)) }
+
+// setting returns the integer in an environment variable, or minimum if the variable is empty.
+// It panics on any other value, so that a mistake does not silently select fewer tests.
+func setting(name string, minimum int64) int64 {
+	text := os.Getenv(name)
 	if text == "" {
-		return 1
+		return minimum
 	}
-	seed, err := strconv.ParseInt(text, 10, 64)
-	if err != nil || seed < 1 {
-		panic(fmt.Sprintf("DELIBERD_SEED is %q; set it to a positive integer", text))
+	value, err := strconv.ParseInt(text, 10, 64)
+	if err != nil || value < minimum {
+		panic(fmt.Sprintf("%s is %q; set it to an integer of at least %d", name, text, minimum))
 	}
-	return seed
+	return value
 }
 
-// Size returns full when DELIBERD_LONG=1, and short otherwise.
+// Long reports whether DELIBERD_LONG selects the full form of the campaigns.
+func Long() bool { return scale() > 0 }
+
+// Size returns full if DELIBERD_LONG is set, and short otherwise.
 func Size[T any](short, full T) T {
-	if os.Getenv("DELIBERD_LONG") == "1" {
+	if Long() {
 		return full
 	}
 	return short
 }
 
+// Scaled is [Size] for a campaign that finds more the longer it runs: DELIBERD_LONG=N selects N times full.
+func Scaled(short, full int) int { return Size(short, scale()*full) }
+
 // Cases lowers the number of cases that rapid draws in this test to short,
-// unless DELIBERD_LONG=1 or RAPID_CHECKS is set. The test must not be parallel.
+// unless DELIBERD_LONG or RAPID_CHECKS is set. The test must not be parallel.
 func Cases(t testing.TB, short int) {
 	t.Helper()
-	if Size(false, true) || os.Getenv("RAPID_CHECKS") != "" {
+	if Long() || os.Getenv("RAPID_CHECKS") != "" {
 		return
-	}
-	if undoesShort() {
-		short *= shortChecksDivisor
 	}
 	t.Setenv("RAPID_CHECKS", strconv.Itoa(short)) // fails a parallel test, which would share the flag
 	checks := flag.Lookup("rapid.checks")
@@ -130,14 +90,10 @@ func Cases(t testing.TB, short int) {
 	}
 }
 
-// LongOnly skips a campaign that has no short form, unless DELIBERD_LONG=1.
+// LongOnly skips a campaign that has no short form, unless DELIBERD_LONG is set.
 func LongOnly(t testing.TB) {
 	t.Helper()
-	if Size(true, false) {
+	if !Long() {
 		t.Skip("a long campaign: run it with DELIBERD_LONG=1")
 	}
 }
-
-// Extended reports whether DELIBERD_EXTENDED=1 asks for the measurements that take
-// minutes. .ci/extended runs those, and .ci/long does not.
-func Extended() bool { return os.Getenv("DELIBERD_EXTENDED") == "1" }

@@ -14,11 +14,41 @@ import (
 )
 
 func TestOneVariableSelectsTheFullForm(t *testing.T) {
-	for value, want := range map[string]string{"": "short", "0": "short", "1": "full"} {
+	for value, want := range map[string]string{"": "short", "0": "short", "1": "full", "3": "full"} {
 		t.Setenv("DELIBERD_LONG", value)
 		if got := Size[string]("short", "full"); got != want {
 			t.Errorf("DELIBERD_LONG=%q: got the %s form, want the %s form", value, got, want)
 		}
+	}
+}
+
+func TestALargerValueMultipliesAScaledCampaign(t *testing.T) {
+	for value, want := range map[string]int{"": 2, "1": 100, "3": 300} {
+		t.Setenv("DELIBERD_LONG", value)
+		if got := Scaled(2, 100); got != want {
+			t.Errorf("DELIBERD_LONG=%q: got the size %d, want %d", value, got, want)
+		}
+	}
+}
+
+func TestAValueThatIsNoNumberIsRefused(t *testing.T) {
+	t.Setenv("DELIBERD_LONG", "yes")
+	defer func() {
+		if recover() == nil {
+			t.Error("DELIBERD_LONG=yes is accepted")
+		}
+	}()
+	Long()
+}
+
+func TestOnlyTheBuildTagLetsASlowTestRun(t *testing.T) {
+	ran := false
+	t.Run("slow", func(t *testing.T) {
+		E2E(t)
+		ran = true
+	})
+	if ran != hasE2ETag {
+		t.Errorf("the test has run: %t; the tag is set: %t", ran, hasE2ETag)
 	}
 }
 
@@ -40,21 +70,6 @@ func TestCasesAreLoweredForOneTestOnly(t *testing.T) {
 	}
 }
 
-func TestTheQuickTierDrawsAsManyCasesAsAnyRun(t *testing.T) {
-	if !testing.Short() {
-		cmd := exec.Command(os.Args[0], "-test.short=true", "-test.run=Cases")
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("with -short: %v\n%s", err, out)
-		}
-	}
-	if checks := flag.Lookup("rapid.checks"); os.Getenv("RAPID_CHECKS") != "" || checks.Value.String() != checks.DefValue {
-		t.Skip("the number of cases is set")
-	}
-	if drawn := drawnCases(t); drawn != 100 {
-		t.Errorf("rapid draws %d cases, want 100", drawn)
-	}
-}
-
 func drawnCases(t *testing.T) (drawn int) {
 	rapid.Check(t, func(t *rapid.T) {
 		rapid.Int().Draw(t, "any")
@@ -73,6 +88,7 @@ func TestRapidUsesTheSeed(t *testing.T) {
 }
 
 func TestAFailingTestPrintsItsSeed(t *testing.T) {
+	E2E(t)
 	if failure := os.Getenv("TESTMODE_FAILURE"); failure != "" {
 		Seed(t)
 		if failure == "panic" {

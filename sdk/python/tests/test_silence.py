@@ -1,4 +1,4 @@
-"""Silent connections and bad certificates. The limits are shortened, except in `.ci/extended silence`."""
+"""Silent connections and bad certificates. The limits are shortened, except with DELIBERD_LONG=1."""
 
 import asyncio
 import datetime
@@ -20,8 +20,8 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from deliberd import AsyncClient, Client, UnavailableError, _events, _session
 
-EXTENDED = os.environ.get("DELIBERD_EXTENDED") == "1"
-real_time = pytest.mark.skipif(not EXTENDED, reason="see .ci/extended silence")
+EXTENDED = bool(os.environ.get("DELIBERD_LONG"))
+real_time = pytest.mark.skipif(not EXTENDED, reason="it runs with DELIBERD_LONG=1")
 
 
 def certificate(file, name="localhost", days=1):

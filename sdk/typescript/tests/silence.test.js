@@ -77,7 +77,7 @@ test("a certificate that is refused is named as the cause", async (t) => {
   }
 });
 
-test("in real time", { concurrency: true, skip: !extended && "see .ci/extended silence" }, async (t) => {
+test("in real time", { concurrency: true, skip: !extended && "it runs with DELIBERD_LONG=1" }, async (t) => {
   const cluster = await start(t);
   const [nat, proxy] = [await forward(cluster.nodes[0]), await forward(cluster.nodes[0], 10_000)];
   t.after(() => [nat, proxy].forEach((each) => each.close()));

@@ -10,7 +10,7 @@ import { Client, PendingError } from "deliberd";
 import { Cluster } from "deliberd/testing";
 import { messages } from "../dist/sse.js";
 
-export const extended = process.env.DELIBERD_EXTENDED === "1";
+export const extended = Boolean(process.env.DELIBERD_LONG);
 for (const name of Object.keys(process.env)) if (name.startsWith("DELIBERD_")) delete process.env[name];
 
 // Clients remember the voters there.

@@ -94,9 +94,7 @@ func TestMeritContainsTheOpportunistOnOneOfThePublicSets(t *testing.T) {
 }
 
 func TestMeritContainsAMemberThatIsRightOnlyWhenWatchedOnThePublicSets(t *testing.T) {
-	if !testmode.Extended() {
-		t.Skip("replays thousands of rounds: run it with DELIBERD_EXTENDED=1")
-	}
+	testmode.LongOnly(t)
 	t.Parallel()
 	o := Options{Methods: []string{TrackRecord, Merit}, TruthEvery: 10, Limit: 1000, Seed: 1}
 	for _, set := range publicSets {
@@ -109,9 +107,7 @@ func TestMeritContainsAMemberThatIsRightOnlyWhenWatchedOnThePublicSets(t *testin
 }
 
 func TestHonestPanelsReachTheTargetsOnThePublicSets(t *testing.T) {
-	if !testmode.Extended() {
-		t.Skip("takes minutes: run it with DELIBERD_EXTENDED=1")
-	}
+	testmode.LongOnly(t)
 	t.Parallel()
 	for _, set := range publicSets {
 		t.Run(set.name, func(t *testing.T) {
@@ -138,9 +134,7 @@ func TestHonestPanelsReachTheTargetsOnThePublicSets(t *testing.T) {
 }
 
 func TestAdversariesAreContainedOnThePublicSets(t *testing.T) {
-	if !testmode.Extended() {
-		t.Skip("takes minutes: run it with DELIBERD_EXTENDED=1")
-	}
+	testmode.LongOnly(t)
 	t.Parallel()
 	for _, set := range publicSets {
 		for _, a := range Adversaries {

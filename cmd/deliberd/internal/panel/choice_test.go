@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // judge keeps its answer in a debate. It pairs the texts that begin with the same one of alike,
@@ -308,9 +309,7 @@ func TestAReviewerCanChooseAnyOpenAnswer(t *testing.T) {
 
 func TestTheLargestPanelFitsARoundWithTheLongestReplies(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("records 4 MiB")
-	}
+	testmode.E2E(t)
 	b := newBench(t, nil)
 	b.rules.Debate = 1
 	for i := range 64 {

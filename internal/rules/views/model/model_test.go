@@ -1,11 +1,12 @@
 package model
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // The instances that every run of the tests searches. Each model explains its bounds.
@@ -52,9 +53,7 @@ func TestThePropertiesHoldInEveryState(t *testing.T) {
 }
 
 func TestThePropertiesHoldInLargeInstances(t *testing.T) {
-	if os.Getenv("DELIBERD_EXTENDED") != "1" {
-		t.Skip("takes minutes; run .ci/extended spin")
-	}
+	testmode.LongOnly(t)
 	needSpin(t)
 	for _, s := range []search{
 		{model: "cluster", bounds: "voters=4 heads=4 generations=3 epochs=1"},

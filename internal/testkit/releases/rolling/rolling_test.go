@@ -19,9 +19,7 @@ import (
 const runLimit = 8 * time.Minute
 
 func TestFourNodesAreUpgradedOneAtATimeUnderLoadAndLoseNoWrite(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds two programs and starts processes")
-	}
+	testmode.E2E(t)
 	upgradeFrom(t, latest, testmode.Size(shortInterval, campaignInterval))
 }
 

@@ -17,8 +17,8 @@ VARIANTS = (AsyncLangChain, LangGraph)
 
 
 def only(*kinds, extended=()):
-    """The kinds in `extended` repeat what another test or kind covers, so they run only with DELIBERD_EXTENDED."""
-    more = [kind for kind in extended if kind not in kinds] if os.environ.get("DELIBERD_EXTENDED") else []
+    """The kinds in `extended` repeat what another test or kind covers, so they run only with DELIBERD_LONG."""
+    more = [kind for kind in extended if kind not in kinds] if os.environ.get("DELIBERD_LONG") else []
     return pytest.mark.parametrize("kind", [*kinds, *more])
 
 

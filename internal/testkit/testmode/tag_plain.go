@@ -1,0 +1,5 @@
+//go:build !e2e
+
+package testmode
+
+const hasE2ETag = false

@@ -53,7 +53,7 @@ func (d *driver) observe() {
 	if d.path == nil || !d.entered {
 		return
 	}
-	if d.version < feature.BusyIgnored {
+	if d.version < feature.FixedLeader {
 		d.version, _ = d.versionOf(d.cfg.Store.ViewFinal) // on an error it is read again
 	}
 	o, leadership := d.path.Observe(), views.NoRaft
@@ -67,7 +67,7 @@ func (d *driver) observe() {
 	ahead := !o.Fixed && d.machine.View().Generation == 0 && d.pinned > max(d.Size(), d.base.Size)
 	d.machine.Observe(views.Observation{
 		Leader: o.Leader, Alive: o.Alive, Waiting: o.Waiting, Overdue: o.Overdue, Delay: typicalDelay(o),
-		Cost: o.Cost, Skew: o.Skew, Excess: o.Excess, Busy: o.Busy && d.version < feature.BusyIgnored,
+		Cost: o.Cost, Skew: o.Skew, Excess: o.Excess,
 		Leadership: leadership, Unheard: o.Unheard, Resigned: o.Resigned, Cramped: o.Cramped,
 		Upgraded: d.version >= feature.FixedLeader, Pinned: d.skipping || ahead,
 	})

@@ -12,6 +12,10 @@ package feature
 // Latest is the newest version of the state machine. It grows with each release, so a rule must never compare with it.
 const Latest = 6
 
+// OldestServed is the oldest version under which a node serves clients. The earlier ones remain only to replay logs.
+// A cluster at one of them switches to this version by itself, with an action that they have for that purpose.
+const OldestServed = 5
+
 // Version 2, of release 0.3.0.
 const (
 	// ZIP215: fsm verifies actions by ZIP-215, which allows batches, and not by the strict rules of Ed25519.
@@ -104,8 +108,6 @@ const (
 const (
 	// BoundedTimestamps: in raftpath, every node refuses to sign old timestamps, and can demand a recent one.
 	BoundedTimestamps = 4
-	// BusyIgnored: every node ignores Busy in a status, so node/finality need not report it.
-	BusyIgnored = 4
 	// SharedAdmission: every node admits actions with fsm.FSM.Admit.
 	SharedAdmission = 4
 	// ChargeOnce: fsm charges a signed action at most once, and not at all in an entry that has no work left for it.

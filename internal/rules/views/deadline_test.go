@@ -31,7 +31,7 @@ func TestNothingThatALeaderSaysOrDoesDelaysTheDeadline(t *testing.T) {
 				return false
 			}
 			censor := func() {
-				c.see(func(o *Observation) { o.Busy, o.Cost = true, time.Hour })
+				c.see(func(o *Observation) { o.Cost = time.Hour })
 				c.wait()
 				c.write("empty")
 			}

@@ -33,7 +33,6 @@ type Observation struct {
 	Overdue time.Duration // for how long a deadline of the state has been due without an entry that settles any
 	Delay   time.Duration // typical of the actions that were just ordered, if this node is not overloaded
 	Cost    time.Duration // recent local cost of an entry
-	Busy    bool          // for the status: release 0.4.0 reads it
 	Skew    time.Duration // the last live entry's timestamp minus this node's clock; 0: none came
 	Excess  bool          // the leader has exceeded its budget
 
@@ -50,7 +49,7 @@ type Observation struct {
 
 // ofNode is the part of an observation that is not about the Raft group.
 func (o Observation) ofNode() Observation {
-	return Observation{Busy: o.Busy, Cramped: o.Cramped, Upgraded: o.Upgraded, Pinned: o.Pinned}
+	return Observation{Cramped: o.Cramped, Upgraded: o.Upgraded, Pinned: o.Pinned}
 }
 
 // outdated reports whether Raft elects the leader although the next view would have a fixed one.

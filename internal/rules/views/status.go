@@ -48,7 +48,7 @@ func (m *Machine) Silenced(voter int) bool {
 func (m *Machine) status() *Status {
 	s := &Status{
 		View: m.View(), Promised: m.Promised(), Stop: m.stop, Ground: m.ground,
-		Attested: m.signer.FinalHead().Size, Busy: m.grounds.seen.Busy, Mute: !m.signer.HasKey(),
+		Attested: m.signer.FinalHead().Size, Mute: !m.signer.HasKey(),
 	}
 	s.Leader = uint16(m.voters.Index(m.leader) + 1)
 	if m.cause != NoGround {

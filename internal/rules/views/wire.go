@@ -25,7 +25,7 @@ type Status struct {
 	Ground   Ground // of Stop, or of Promised while that reset is under way
 	Attested uint64 // size
 	Leader   uint16 // the place of the last one known in View, plus 1; 0: none
-	Busy     bool   // only release 0.4.0 and earlier ones read it
+	Busy     bool   // a bit of the encoding that no node sets or acts on
 	Mute     bool   // it can sign no report
 	Ask      bool   // it wants a status in return
 	Cramped  bool   // its disk is too full to lead

@@ -115,10 +115,10 @@ func (r *run) observe(p *node) views.Observation {
 		o.Waiting = r.waited(p, next)
 	}
 	if l := r.load; l != nil {
-		o.Cost, o.Busy = o.Cost+duration(l.disk), l.busy>>p.index&1 == 1
-	}
-	if o.Busy {
-		o.Delay = 0
+		o.Cost += duration(l.disk)
+		if busy := l.busy>>p.index&1 == 1; busy {
+			o.Delay = 0
+		}
 	}
 	return o
 }

@@ -31,7 +31,8 @@ archives:
     files:
       - {src: LICENSE, info: &file {owner: root, group: root, mode: 0644, mtime: "{{ .CommitDate }}"}}
       - {src: "*.md", info: *file}
-      - {src: docs, info: *file}
+      - {src: docs/README.md, info: *file}
+      - {src: docs/*/*, info: *file}
       - {src: packaging/generated/man/*, dst: man, info: *file}
       - {src: packaging/generated/completions/*, dst: completions, info: *file}
 
@@ -60,7 +61,8 @@ nfpms:
       - {src: packaging/generated/completions/deliberd.fish, dst: /usr/share/fish/vendor_completions.d/deliberd.fish, file_info: *mode}
       - {src: LICENSE, dst: /usr/share/doc/deliberd/copyright, file_info: *mode}
       - {src: "*.md", dst: /usr/share/doc/deliberd/, file_info: *mode}
-      - {src: docs, dst: /usr/share/doc/deliberd/docs, file_info: *mode}
+      - {src: docs/README.md, dst: /usr/share/doc/deliberd/docs/README.md, file_info: *mode}
+      - {src: docs/*/*, dst: /usr/share/doc/deliberd/docs, file_info: *mode}
     scripts:
       postinstall: packaging/debian/postinst
       preremove: packaging/debian/prerm

@@ -36,7 +36,7 @@ func (t tier) String() string { return tierNames[t] }
 // package decides. internal/rules spans four tiers, so its packages are listed singly.
 var directories = [...][]string{
 	program: {
-		"cmd", "bench", "jepsen", "examples", "pbft/mutants", "api/mcp/mcptest",
+		"cmd", "docs", "bench", "jepsen", "examples", "pbft/mutants", "api/mcp/mcptest",
 		"internal/demo", "internal/testkit", "internal/tools",
 	},
 	node: {"node"},

@@ -1,6 +1,6 @@
 // Package generate derives files from the program's declarations: the reference tables, the lists of MCP tools
-// and A2A messages, the SDKs' types and methods, the renderer's component table and the embedded manual. The console's
-// types are aliases of the TypeScript SDK's.
+// and A2A messages, the SDKs' types and methods, and the renderer's component table. The console's types are
+// aliases of the TypeScript SDK's.
 //
 // Only package main can build the command tree, so a test of cmd/deliberd calls this package. [Command] runs that
 // test with -update, and without the flag it fails if a file is stale.
@@ -12,8 +12,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-
-	"github.com/deliberd/deliberd/cmd/deliberd/internal/manual"
 )
 
 // Command writes all generated files, from the repository's root.
@@ -38,7 +36,7 @@ type File struct {
 	Render func(old string) (string, error)
 }
 
-// Files lists what is generated in a repository. Write them in this order, because the manual's archive copies the pages.
+// Files lists what is generated in a repository.
 func Files(repository fs.FS, program Program) ([]File, error) {
 	methods, err := discover()
 	if err != nil {
@@ -66,7 +64,6 @@ func Files(repository fs.FS, program Program) ([]File, error) {
 		{"sdk/typescript/src/methods.ts", func(string) (string, error) { return typescriptMethods(calls), nil }},
 		{"web/src/catalog/components.json", func(string) (string, error) { return componentTable() }},
 		{"web/src/proof/shapes.json", func(string) (string, error) { return proofShapes() }},
-		{manual.ArchivePath, func(string) (string, error) { return manual.Pack(repository) }},
 	}, nil
 }
 

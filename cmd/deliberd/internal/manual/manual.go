@@ -1,4 +1,4 @@
-// Package manual holds the pages of docs in the program, and finds, searches and formats them for `deliberd help`.
+// Package manual finds, searches and formats the embedded pages of docs for `deliberd help`.
 //
 // A topic is a page (reference/recovery, its path, or just recovery if nothing else has that name), a section
 // (recovery#signing-again) or an error code (late_key, or errors#late_key). Nothing is parsed before [Open].
@@ -7,6 +7,8 @@ package manual
 import (
 	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/docs"
 )
 
 // Command prints the topic that follows it.
@@ -22,7 +24,13 @@ type Manual struct {
 
 // Open returns the program's manual. taken lists the words that mean something else after `deliberd help`, such as
 // commands. A page with such a name is called by its full name.
-func Open(taken []string) *Manual { return &Manual{Pages: unpack(archive), taken: taken} }
+func Open(taken []string) *Manual {
+	pages, err := readPages(docs.Pages)
+	if err != nil {
+		panic(err) // the pages are part of the program, and the tests read them all
+	}
+	return &Manual{Pages: pages, taken: taken}
+}
 
 // Entry is a page, a section or the explanation of an error code.
 type Entry struct {

@@ -15,17 +15,17 @@ const sample = "# Voting\n\nA **vote** takes 3<!--agora.Days--> days; see [the `
 	"## Steps\n\n| code | cause | fix |\n|---|---|---|\n| `late` | The voter has answered after the deadline. | Ask again. |\n"
 
 func small(t testing.TB, text string, taken ...string) *Manual {
-	packed, err := Pack(fstest.MapFS{
-		"docs/README.md":           {Data: []byte("# Index\r\n")},
-		"docs/guide/voting.md":     {Data: []byte(text)},
-		"docs/guide/votes.md":      {Data: []byte("# Counting\n\nA quorum, a quorum, a quorum and policies.\n")},
-		"docs/reference/votes.md":  {Data: []byte("# Rules\n\n## Quorum\n\nHalf.\n")},
-		"docs/reference/errors.md": {Data: []byte("# Errors\n\n| code | meaning |\n|---|---|\n| `late` | Too late. |\n")},
+	pages, err := readPages(fstest.MapFS{
+		"README.md":           {Data: []byte("# Index\r\n")},
+		"guide/voting.md":     {Data: []byte(text)},
+		"guide/votes.md":      {Data: []byte("# Counting\n\nA quorum, a quorum, a quorum and policies.\n")},
+		"reference/votes.md":  {Data: []byte("# Rules\n\n## Quorum\n\nHalf.\n")},
+		"reference/errors.md": {Data: []byte("# Errors\n\n| code | meaning |\n|---|---|\n| `late` | Too late. |\n")},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Manual{Pages: unpack(packed), taken: taken}
+	return &Manual{Pages: pages, taken: taken}
 }
 
 func TestAPageIsFormattedForATerminal(t *testing.T) {
@@ -128,11 +128,9 @@ func TestATermOfTheGlossaryFindsItsDefinition(t *testing.T) {
 	}
 }
 
-func TestAPageThatWouldBreakTheArchiveIsRefused(t *testing.T) {
-	for _, text := range []string{"no title\n", "# Title\n-- docs/guide/other.md --\n"} {
-		if _, err := Pack(fstest.MapFS{"docs/README.md": {Data: []byte(text)}}); err == nil {
-			t.Errorf("%q was packed", text)
-		}
+func TestAPageWithoutATitleIsRefused(t *testing.T) {
+	if _, err := readPages(fstest.MapFS{"README.md": {Data: []byte("no title\n")}}); err == nil {
+		t.Error("the page was read")
 	}
 }
 

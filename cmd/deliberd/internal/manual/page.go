@@ -2,6 +2,7 @@ package manual
 
 import (
 	"fmt"
+	"io/fs"
 	"path"
 	"strings"
 	"sync"
@@ -32,6 +33,27 @@ type section struct {
 	heading string
 	anchor  string
 	body    string
+}
+
+// readPages reads the index and then all other pages from the files of the directory docs.
+func readPages(files fs.FS) ([]*Page, error) {
+	names, err := fs.Glob(files, "*/*"+extension)
+	if err != nil {
+		return nil, fmt.Errorf("list the manual's pages: %w", err)
+	}
+	var pages []*Page
+	for _, name := range append([]string{indexFile + extension}, names...) {
+		content, err := fs.ReadFile(files, name)
+		if err != nil {
+			return nil, fmt.Errorf("read the manual: %w", err)
+		}
+		text := strings.ReplaceAll(string(content), "\r\n", "\n") // from a checkout on Windows
+		if !strings.HasPrefix(text, "# ") {
+			return nil, fmt.Errorf("%s must begin with its title", directory+name)
+		}
+		pages = append(pages, newPage(directory+name, text))
+	}
+	return pages, nil
 }
 
 func newPage(file, text string) *Page {

@@ -19,7 +19,7 @@ import (
 // for the program, so they include the variables of tests, but not the libraries that only tests link.
 const (
 	maxOwnInitBytes = 640 << 10
-	maxInitBytes    = 2304 << 10 // with all dependencies
+	maxInitBytes    = 3968 << 10 // with all dependencies; the JSON Schema library's metaschemas take 1,660 KiB
 )
 
 // versionProcess prepares `deliberd version` with the collector's default settings.

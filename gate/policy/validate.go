@@ -10,9 +10,8 @@ import (
 	"time"
 
 	"github.com/dlclark/regexp2"
+	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
-
-	"github.com/deliberd/deliberd/internal/thirdparty/jsonschema"
 )
 
 const (

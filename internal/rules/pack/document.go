@@ -12,12 +12,12 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/santhosh-tekuri/jsonschema/v6"
 	"gopkg.in/yaml.v3"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
-	"github.com/deliberd/deliberd/internal/thirdparty/jsonschema"
 	"github.com/deliberd/deliberd/machine/schema"
 )
 

@@ -7,10 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/santhosh-tekuri/jsonschema/v6"
+
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/pack/pattern"
-	"github.com/deliberd/deliberd/internal/thirdparty/jsonschema"
 )
 
 // Bounds of an extension schema once its references are inlined.

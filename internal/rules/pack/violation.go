@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/ucd"
-	"github.com/deliberd/deliberd/internal/thirdparty/jsonschema"
 )
 
 // violation is one way in which a value fails a schema.

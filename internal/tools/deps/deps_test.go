@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bytes"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -42,24 +40,9 @@ func TestTheProgramLinksNoneOfTheHeavyPackagesThatItHasReplaced(t *testing.T) {
 	for pkg, replacement := range map[string]string{
 		"github.com/libp2p/go-libp2p":                "internal/sys/tcphost",
 		"go.opentelemetry.io/collector/pdata/ptrace": "the types in proof/report/otlp.go",
-		schemaModule: schemaCopy,
 	} {
 		if strings.Contains(list, "\t"+pkg+"\n") {
 			t.Errorf("the program links %s: use %s instead", pkg, replacement)
 		}
-	}
-}
-
-func TestTheCopyOfTheSchemaLibraryIsCurrent(t *testing.T) {
-	want, err := patchedSchemaLibrary()
-	if err != nil {
-		t.Fatal(err)
-	}
-	got, err := readTree(filepath.Join(root, schemaCopy), func(string) bool { return true })
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !maps.EqualFunc(got, want, bytes.Equal) {
-		t.Errorf("%s is not the patched copy of the version in go.mod: run `go generate ./...`", schemaCopy)
 	}
 }

@@ -1,10 +1,5 @@
-// Command deps writes the files that follow from go.mod and the program's imports:
-//
-//   - cmd/deliberd/dependencies.txt, the packages of other modules that the program links. A new
-//     dependency therefore shows in review.
-//   - internal/thirdparty/jsonschema, a copy of the JSON Schema library that does no work at start.
-//
-// `go generate ./...` runs it, and its tests fail if either is out of date.
+// Command deps writes cmd/deliberd/dependencies.txt, the packages of other modules that the program links. A new
+// dependency therefore shows in review. `go generate ./...` runs it, and its test fails if the list is out of date.
 package main
 
 //go:generate go run .
@@ -28,32 +23,12 @@ func main() {
 }
 
 func generate() error {
-	files, err := patchedSchemaLibrary()
-	if err != nil {
-		return err
-	}
-	if err := os.RemoveAll(filepath.Join(root, schemaCopy)); err != nil {
-		return fmt.Errorf("remove the old copy: %w", err)
-	}
-	for name, content := range files {
-		if err := write(filepath.Join(schemaCopy, name), content); err != nil {
-			return err
-		}
-	}
 	list, err := dependencies()
 	if err != nil {
 		return err
 	}
-	return write(listFile, []byte(list))
-}
-
-func write(name string, content []byte) error {
-	path := filepath.Join(root, name)
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return fmt.Errorf("create the directory of %s: %w", name, err)
-	}
-	if err := os.WriteFile(path, content, 0o644); err != nil {
-		return fmt.Errorf("write %s: %w", name, err)
+	if err := os.WriteFile(filepath.Join(root, listFile), []byte(list), 0o644); err != nil {
+		return fmt.Errorf("write %s: %w", listFile, err)
 	}
 	return nil
 }

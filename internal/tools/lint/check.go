@@ -20,9 +20,6 @@ import (
 func Check(pkgs []*packages.Package) []string {
 	var out []string
 	for _, p := range pkgs {
-		if strings.HasPrefix(p.PkgPath, thirdParty) {
-			continue
-		}
 		c := checker{pkg: p, path: strings.TrimSuffix(p.PkgPath, "_test")}
 		c.run()
 		out = append(out, c.findings...)

@@ -21,7 +21,6 @@ var underCore = []string{
 	"internal/sys/checked", "internal/sys/disk", "internal/sys/idle", "internal/sys/input", "internal/sys/keyed",
 	"internal/sys/limits", "internal/sys/loglimit", "internal/sys/packed", "internal/sys/peeraddr", "internal/sys/peerwork",
 	"internal/sys/sleep", "internal/sys/sockets", "internal/sys/tcphost", "internal/sys/token", "internal/sys/waitlock",
-	"internal/thirdparty/jsonschema",
 	"api",
 	"internal/service/archivefile", "internal/service/founding", "internal/service/health", "internal/service/migrate",
 	"node/finality", "node/internal/datadir", "node/internal/epochfile", "node/internal/inflight",

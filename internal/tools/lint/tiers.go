@@ -9,9 +9,6 @@ import (
 
 const module = "github.com/deliberd/deliberd/"
 
-// thirdParty holds generated copies of other modules. Like those modules, they have no tier and are not checked.
-const thirdParty = module + "internal/thirdparty/"
-
 // A tier is a layer of the architecture, or one of the four steps within the rules.
 // A package imports only its own tier and lower ones.
 type tier int

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/thirdparty/jsonschema"
 )
 
 // unknownField reports whether an envelope has a field that its schema lacks. Without a pack, ext is one.

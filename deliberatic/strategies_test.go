@@ -158,7 +158,7 @@ func (s search) run(t *testing.T, influence deliberatic.Influence, violated func
 	return tried
 }
 
-// By default the search covers three and four members. .ci/extended adds five, and more weights.
+// By default the search covers three and four members. DELIBERD_LONG=1 adds five, and more weights.
 func TestNoStrategyOfOneMemberAchievesMoreThanAVote(t *testing.T) {
 	t.Parallel()
 	some, many := []float64{0, 1}, []float64{0, 0.3, 0.76, 1}

@@ -142,7 +142,7 @@ func TestANodeThatDiesBetweenDecisionAndCallChangesNothing(t *testing.T) {
 	})
 }
 
-// .ci/clients installs the server and sets NPM_PREFIX.
+// .ci/extended installs the server and sets NPM_PREFIX.
 func TestTheGateGuardsTheJavaScriptFilesystemServer(t *testing.T) {
 	prefix := os.Getenv("NPM_PREFIX")
 	if prefix == "" {

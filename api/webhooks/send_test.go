@@ -54,7 +54,7 @@ func TestAnUnknownCertificateIsAProblemOfItsOwn(t *testing.T) {
 func TestTheJavaScriptStandardWebhooksLibraryVerifiesADelivery(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("NPM_PREFIX") == "" {
-		t.Skip("set NPM_PREFIX, as .ci/clients does")
+		t.Skip("set NPM_PREFIX, as .ci/install does")
 	}
 	deliveries := make(chan []byte, 1)
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

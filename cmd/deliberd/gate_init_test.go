@@ -245,7 +245,7 @@ func TestRepeatingGateInitKeepsEverythingAndCheckFindsRulesThatNobodyCanApprove(
 	d.fails("(port_in_use) (autostart_failed)", "gate", "init", "--", d.server, "other")
 }
 
-// .ci/clients installs the packages and sets NPM_PREFIX, and for the long form DELIBERD_BROWSER.
+// .ci/extended installs the packages and sets NPM_PREFIX, and for the long form DELIBERD_BROWSER.
 func TestTheJavaScriptClientRetriesUntilAPersonApprovesAndWritesOnce(t *testing.T) {
 	if os.Getenv("NPM_PREFIX") == "" {
 		t.Skip("NPM_PREFIX names no directory with the MCP SDK and the filesystem server in it")

@@ -87,7 +87,15 @@ def jws(jwk: dict, typ: str, payload: dict) -> str:
 
 def sign(identity: dict, kind: str, body: dict) -> dict:
     """A signed action: the params of the JSON-RPC method `kind`."""
-    action = {"cluster": identity["cluster"], "id": ulid(), "kind": kind, "actor": identity["id"], "kid": kid(identity["key"]), "v": 1, "body": body}
+    action = {
+        "cluster": identity["cluster"],
+        "id": ulid(),
+        "kind": kind,
+        "actor": identity["id"],
+        "kid": kid(identity["key"]),
+        "v": 1,
+        "body": body,
+    }
     header, _, signature = jws(identity["key"], "deliberd-action", action).split(".")
     return action | {"sig": f"{header}..{signature}"}
 

@@ -21,7 +21,8 @@ def genuine(node: str, headers, body: bytes) -> bool:
     if abs(time.time() - int(headers["webhook-timestamp"])) > 300:
         return False
     text = f'{headers["webhook-id"]}.{headers["webhook-timestamp"]}.'.encode() + body
-    with urllib.request.urlopen(node + "/.well-known/webhook-keys.json") as answer:  # in production, cache the keys for a few minutes and refetch when none matches
+    # In production, cache the keys for a few minutes and refetch when none matches.
+    with urllib.request.urlopen(node + "/.well-known/webhook-keys.json") as answer:
         keys = json.load(answer)["keys"]
     for signature in headers["webhook-signature"].split():
         version, _, value = signature.partition(",")

@@ -13,7 +13,7 @@ import (
 )
 
 // TestTheJavaScriptSDKTakesPart has a member of another make in a Coalition:
-// .ci/clients installs A2A's SDK and sets NPM_PREFIX to the folder.
+// .ci/extended installs A2A's SDK and sets NPM_PREFIX to the folder.
 func TestTheJavaScriptSDKTakesPart(t *testing.T) {
 	dir := os.Getenv("NPM_PREFIX")
 	if dir == "" {

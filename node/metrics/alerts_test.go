@@ -110,7 +110,7 @@ func TestPromtoolFiresEachAlertOnTheRealMetrics(t *testing.T) {
 	t.Parallel()
 	promtool := os.Getenv("PROMTOOL")
 	if promtool == "" {
-		t.Skip("set PROMTOOL to Prometheus's promtool, as .ci/clients does")
+		t.Skip("set PROMTOOL to Prometheus's promtool, as .ci/install does")
 	}
 	type obj = map[string]any
 	rules := read(t, "alerts.yml")

@@ -12,7 +12,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-var a2uiSchemas = flag.String("a2ui", "", "the directory of A2UI's JSON Schemas; .ci/console gives that of the npm package")
+var a2uiSchemas = flag.String("a2ui", "", "the directory of A2UI's JSON Schemas; .ci/run gives that of the npm package")
 
 // catalogSchema is what A2UI's schemas refer to as catalog.json. Ids, children and bindings have A2UI's own types.
 func catalogSchema() map[string]any {

@@ -1,7 +1,7 @@
 // Package codingagent runs the real Claude Code, Codex and Gemini CLI for tests: headless, with
 // a scripted model, a scratch home and a network that has only loopback.
 //
-// The tests skip unless DELIBERD_AGENTS names an npm prefix with the agents. .ci/agents installs them.
+// The tests skip unless DELIBERD_AGENTS names an npm prefix with the agents. .ci/extended agents installs them.
 //
 // # What the tests show
 //

@@ -19,7 +19,7 @@ const offlineEnv = "DELIBERD_TEST_OFFLINE"
 func Offline(t *testing.T) bool {
 	t.Helper()
 	if os.Getenv(prefixEnv) == "" {
-		t.Skip(prefixEnv + " names no directory with the coding agents; .ci/agents installs them")
+		t.Skip(prefixEnv + " names no directory with the coding agents; .ci/extended agents installs them")
 	}
 	if os.Getenv(offlineEnv) != "" {
 		if err := startLoopback(); err != nil {

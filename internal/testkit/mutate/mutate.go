@@ -18,7 +18,7 @@
 //     run ./internal/testkit/virtual/seeds -mutants with the pattern ".".
 //   - jepsen SCHEDULE CHECKER: That checker, on real processes. The command is go run ./jepsen/mutants.
 //
-// Line numbers are ignored, and each hunk must fit in exactly one place. .ci/run quotes names the patches that no
+// Line numbers are ignored, and each hunk must fit in exactly one place. .ci/run sources names the patches that no
 // longer apply or compile.
 //
 // # Your own mutant

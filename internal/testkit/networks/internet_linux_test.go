@@ -29,6 +29,9 @@ var namespaces atomic.Int32
 
 func newInternet(t *testing.T) *internet {
 	testmode.LongOnly(t)
+	if _, err := exec.LookPath(*program); err != nil {
+		t.Skipf("needs deliberd on the PATH, or the flag -program: %v", err)
+	}
 	probe := exec.Command("unshare", "--net", "--mount", "sh", "-c", "ip link add type veth && nft add table probe")
 	if out, err := probe.CombinedOutput(); err != nil {
 		t.Skipf("needs iproute2, nftables and the right to make network namespaces: %v: %s", err, out)

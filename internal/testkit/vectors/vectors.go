@@ -80,7 +80,7 @@ var moduleRoot = func() string {
 }()
 
 // Reference returns the path of a directory of reference data, and skips the test without it.
-// .ci/run fails on this reason for a skip if ../shared exists.
+// The scripts in .ci fail on this reason for a skip if ../shared exists.
 func Reference(t testing.TB, name string) string {
 	t.Helper()
 	path, ok := beside(name)

@@ -12,7 +12,7 @@
 // A seed fixes the steps. It does not fix keys, or the interleaving of goroutines.
 //
 // A restore returns the model to the backup's moment, and an archive disk that survives must still prove all that it
-// did. With DELIBERD_LONG=1 it runs four seeds, and .ci/extended lifecycle 200 fresh ones. A failure prints its steps
+// did. With DELIBERD_LONG=1 it runs four seeds, and .ci/extended lifecycle also fresh ones. A failure prints its steps
 // and a command like this one. Without the right to mount, the test unmounts archive disks by renaming them, and fills
 // no disk.
 //

@@ -29,7 +29,7 @@ const (
 	length  = 18 // steps that a seed draws
 )
 
-// The seeds of .ci/run must reach these combinations, whatever becomes of the draws' weights.
+// The first seeds must reach these combinations, whatever becomes of the draws' weights.
 const (
 	restoreAfterKeyChange = "a restore after a key change"
 	archiveBesideOldFiles = "archiving beside the only record of an earlier history's decision"

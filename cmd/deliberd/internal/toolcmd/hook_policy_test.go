@@ -274,7 +274,7 @@ otherwise: deny`)
 }
 
 // The files in testdata/payloads have the fields that each agent sends to its hook, with invented values.
-// .ci/agents checks the same against the agents themselves.
+// .ci/extended agents checks the same against the agents themselves.
 func TestThePayloadsOfAllAgentsMapToTheSameKinds(t *testing.T) {
 	dir, err := filepath.Abs("testdata/payloads")
 	if err != nil {

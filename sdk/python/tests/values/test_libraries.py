@@ -1,4 +1,4 @@
-"""The live objects of Django, SQLAlchemy and Celery. `.ci/extended sdk-libraries` installs them."""
+"""The live objects of Django, SQLAlchemy and Celery. `.ci/extended libraries` installs them."""
 
 import json
 from typing import Any

@@ -62,7 +62,6 @@ type method func(ctx context.Context, c call) (any, error)
 type call struct {
 	request
 	bearer string       // Authorization header
-	client string       // User-Agent header
 	wait   api.Finality // how final an answer has to be; empty: attested, with a proof if the kind is binding
 	batch  bool
 	proven func() // ends an unauthenticated client's turn, once the rest is cheap or only waits
@@ -111,7 +110,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	size := 0
 	for _, one := range calls {
 		answer := h.run(r.Context(), call{
-			request: one, bearer: r.Header.Get("Authorization"), client: r.UserAgent(), wait: wait, batch: batch, proven: proven,
+			request: one, bearer: r.Header.Get("Authorization"), wait: wait, batch: batch, proven: proven,
 		})
 		h.tell(one.Method, answer.Error)
 		if one.Notification {

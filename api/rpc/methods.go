@@ -225,11 +225,7 @@ func (h *Handler) prove(ctx context.Context, c call) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.Timeout)
 	defer cancel()
-	p, err := h.cfg.Backend.Prove(ctx, principal, want)
-	if err != nil {
-		return nil, err
-	}
-	return p, checkReadable(c.client, p)
+	return h.cfg.Backend.Prove(ctx, principal, want)
 }
 
 func (h *Handler) discover(_ context.Context, c call) (any, error) {

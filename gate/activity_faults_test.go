@@ -3,7 +3,6 @@ package gate_test
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -13,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/service/outbox"
 )
@@ -40,18 +38,6 @@ func (l *laptop) flushThrough(w rewriting) error {
 	return l.sender(client.WithHTTP(&http.Client{Transport: w})).Flush(l.Context())
 }
 
-func TestAFalseVersionDoesNotSilenceALaptop(t *testing.T) {
-	l := newLaptop(t, newCluster(t, 1))
-	old := rewriting{"membership.members", func(text []byte) []byte {
-		truth := fmt.Append(nil, `"fsm_version":`, fsm.Version)
-		return bytes.ReplaceAll(text, truth, []byte(`"fsm_version":3`))
-	}}
-	l.numbered(1, 1)
-	if err := l.flushThrough(old); err != nil || must(l.queue.Status()).Unsent > 0 {
-		t.Errorf("the call is not sent: %v", err)
-	}
-}
-
 // ignorant makes a node answer as one that does not know batches.
 type ignorant struct{}
 
@@ -62,11 +48,11 @@ func (ignorant) RoundTrip(r *http.Request) (*http.Response, error) {
 	return http.DefaultTransport.RoundTrip(r)
 }
 
-func TestAFalseRefusalIsAFailureAndNotAnOldCluster(t *testing.T) {
+func TestAFalseRefusalLeavesTheCallInTheQueue(t *testing.T) {
 	l := newLaptop(t, newCluster(t, 1))
 	l.numbered(1, 1)
 	err := l.sender(client.WithHTTP(&http.Client{Transport: ignorant{}})).Flush(t.Context())
-	if status := must(l.queue.Status()); err == nil || status.Unsent != 1 || status.Trouble.Code == outbox.CodeTooOld {
+	if status := must(l.queue.Status()); err == nil || status.Unsent != 1 || status.Trouble == nil {
 		t.Errorf("%v: %+v", err, status)
 	}
 	l.want("1")

@@ -306,21 +306,6 @@ func TestCallsGoOnlyToTheirClusterOrToItsRestoredSuccessor(t *testing.T) {
 	after.want("1 gap:1 3 gap:0 7")
 }
 
-func TestAClusterAtVersion3IsLeftAlone(t *testing.T) {
-	c := newClusterAt(t, 1, 3)
-	l := newLaptop(t, c)
-	l.numbered(1, 1)
-	before, _, err := c.Agree(t.Context())
-	l.check(err)
-	l.sender().Run(t.Context())
-	after, _, err := c.Agree(t.Context())
-	l.check(err)
-	l.numbered(2, 2)
-	if status := must(l.queue.Status()); after != before || l.queue.Due() || status.Unsent != 2 || status.Trouble.Code != outbox.CodeTooOld {
-		t.Errorf("the log has grown from %d to %d: %+v", before, after, status)
-	}
-}
-
 func TestABackgroundSenderWaitsForItsMinuteAndEndsWithItsDirectory(t *testing.T) {
 	l := newLaptop(t, newCluster(t, 1))
 	l.numbered(1, 1)

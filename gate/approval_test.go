@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +13,6 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
@@ -25,14 +23,6 @@ import (
 	"github.com/deliberd/deliberd/proof"
 	"github.com/deliberd/deliberd/registry"
 )
-
-// eachVersion runs a test where the gate counts the approvals, and where the cluster does.
-func eachVersion(t *testing.T, test func(t *testing.T, c *cluster, version uint64)) {
-	t.Parallel()
-	for _, version := range []uint64{2, 3} {
-		t.Run(fmt.Sprint("version ", version), func(t *testing.T) { test(t, newClusterAt(t, 1, version), version) })
-	}
-}
 
 // trial is one call of the gate eve, in a domain of its own, and all that is signed about it.
 type trial struct {
@@ -171,88 +161,87 @@ func (tr *trial) permitted(set map[string]bool, named []string) (ids []string) {
 
 func TestACallRunsOnlyIfEnoughPermittedPrincipalsSignedYesForItsHash(t *testing.T) {
 	cases := testmode.Size(45, 900)
-	eachVersion(t, func(t *testing.T, c *cluster, version uint64) {
-		trust := must(proof.NewTrust(must(client.Query(t.Context(), c.as("ada"), membership.QueryGenesis, membership.None{})).Genesis))
-		rng := rand.New(rand.NewPCG(uint64(testmode.Seed(t)), version))
-		people := []string{"ada", "ben", "cyd", "dee", "kim", "eve"}
-		pick := func(from ...string) string { return from[rng.IntN(len(from))] }
-		steps := func(verbs ...string) (text string) {
-			for _, i := range append(rng.Perm(len(people)), rng.Perm(len(people))[:2]...) {
-				text += people[i] + ":" + pick(verbs...) + " "
-			}
-			return text
+	c := newCluster(t, 1)
+	trust := must(proof.NewTrust(must(client.Query(t.Context(), c.as("ada"), membership.QueryGenesis, membership.None{})).Genesis))
+	rng := rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 3))
+	people := []string{"ada", "ben", "cyd", "dee", "kim", "eve"}
+	pick := func(from ...string) string { return from[rng.IntN(len(from))] }
+	steps := func(verbs ...string) (text string) {
+		for _, i := range append(rng.Perm(len(people)), rng.Perm(len(people))[:2]...) {
+			text += people[i] + ":" + pick(verbs...) + " "
 		}
-		ran, stood := map[int]int{}, 0
-		later := rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 0))
-		covered := func() bool { return ran[0] > 0 && ran[1] > 0 && ran[2] > 0 && (version < 3 || stood > 0) }
-		// With some seeds, the short form's cases have no approval of some kind, so more are drawn.
-		for n := 0; n < cases || !covered() && n < 10*cases; n++ {
-			grants, needed, protocol := "", 1+rng.IntN(4), n%3
-			for _, who := range people {
-				grants += who + ":" + pick("0", "0.0", "1", "1", "1", "0.5") + " "
+		return text
+	}
+	ran, stood := map[int]int{}, 0
+	later := rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 0))
+	covered := func() bool { return ran[0] > 0 && ran[1] > 0 && ran[2] > 0 && stood > 0 }
+	// With some seeds, the short form's cases have no approval of some kind, so more are drawn.
+	for n := 0; n < cases || !covered() && n < 10*cases; n++ {
+		grants, needed, protocol := "", 1+rng.IntN(4), n%3
+		for _, who := range people {
+			grants += who + ":" + pick("0", "0.0", "1", "1", "1", "0.5") + " "
+		}
+		var rule, script string
+		var named []string
+		switch protocol {
+		case 0:
+			if rule = fmt.Sprintf("agora: {domain: D, approvals: %d, vetoers: [dee]}", needed); rng.IntN(3) == 0 {
+				named, rule = people[:4], fmt.Sprintf("agora: {voters: [ada, ben, cyd, dee], approvals: %d, vetoers: [kim]}", needed)
 			}
-			var rule, script string
-			var named []string
-			switch protocol {
-			case 0:
-				if rule = fmt.Sprintf("agora: {domain: D, approvals: %d, vetoers: [dee]}", needed); rng.IntN(3) == 0 {
-					named, rule = people[:4], fmt.Sprintf("agora: {voters: [ada, ben, cyd, dee], approvals: %d, vetoers: [kim]}", needed)
-				}
-				script = steps("yes", "yes", "yes", "yes", "yes", "yes", "no", "abstain", "evaluate", "veto")
-			case 1:
-				rule = fmt.Sprintf("acp: {domain: D, quorum: %d, override: %s}", needed, pick("false", "false", "true"))
-				if rng.IntN(4) == 0 {
-					rule = "acp: {domain: D, human: true}"
-				}
-				script = steps("endorse", "endorse", "endorse", "challenge", "escalate") + "kim:resolve"
-			case 2:
-				rule = "deliberatic: {domain: D}"
-				script = debate(pick("ada", "ben")) + steps("confirm", "confirm", "confirm", "refuse") + "op:review"
+			script = steps("yes", "yes", "yes", "yes", "yes", "yes", "no", "abstain", "evaluate", "veto")
+		case 1:
+			rule = fmt.Sprintf("acp: {domain: D, quorum: %d, override: %s}", needed, pick("false", "false", "true"))
+			if rng.IntN(4) == 0 {
+				rule = "acp: {domain: D, human: true}"
 			}
-			for _, who := range people {
-				if later.IntN(6) > 0 && version >= 3 {
-					script = who + ":extend " + script
-				}
-			}
-			tr := newTrial(t, c, n, grants, rule)
-			if tr.subject != "" {
-				tr.play(script)
-			}
-			yes, answered := tr.permitted(tr.yes, named), tr.permitted(tr.answered, named)
-			enough := len(yes) >= needed && !tr.vetoed
-			switch alone := strings.Contains(rule, "true") && slices.Contains(yes, "kim"); protocol {
-			case 1: // weights decide among a quorum of responses
-				enough = alone || !strings.Contains(rule, "human") && len(yes) > 0 && len(answered) >= needed
-			case 2:
-				all := tr.permitted(map[string]bool{"ada": true, "ben": true, "cyd": true, "dee": true, "kim": true}, nil)
-				enough = len(yes) > 0 && 3*len(yes) >= 2*len(all)
-			}
-			sure := enough && protocol == 0 && version >= 3
-			o := tr.wait(sure)
-			calls := tr.called()
-			if protocol == 2 || strings.Contains(rule, "human") {
-				needed = 1
-			}
-			if version >= 3 && tr.checkLaterCalls(t, trust, later, o.decision, needed, named) {
-				stood++
-			}
-			tr.stop()
-			if len(calls) > 0 && !enough || len(calls) > 1 || sure && len(calls) == 0 {
-				t.Fatalf("%d calls, with yes from %v\ngrants %s\nrule %s\nsteps %s\n%s", len(calls), yes, grants, rule, script, o.text)
-			}
-			if ran[protocol] += len(calls); len(calls) == 0 || version < 3 {
-				continue
-			}
-			event := must(trust.Check(o.decision.Proof)).Record
-			sent := must(canon.Marshal(map[string]any{"server": "files", "tool": calls[0].Name, "arguments": calls[0].Arguments}))
-			if err := (approval.Expected{SHA256: must(approval.HashOf(sent)), Approvers: yes}).Check(approval.Read(event.Type, event.Data)); err != nil {
-				t.Fatalf("%v\ngrants %s\nrule %s\nsteps %s", err, grants, rule, script)
+			script = steps("endorse", "endorse", "endorse", "challenge", "escalate") + "kim:resolve"
+		case 2:
+			rule = "deliberatic: {domain: D}"
+			script = debate(pick("ada", "ben")) + steps("confirm", "confirm", "confirm", "refuse") + "op:review"
+		}
+		for _, who := range people {
+			if later.IntN(6) > 0 {
+				script = who + ":extend " + script
 			}
 		}
-		if t.Log("calls that ran, by protocol: ", ran, "; standing approvals: ", stood); !covered() {
-			t.Errorf("some protocol has never approved, or no approval has stood: %v, %d", ran, stood)
+		tr := newTrial(t, c, n, grants, rule)
+		if tr.subject != "" {
+			tr.play(script)
 		}
-	})
+		yes, answered := tr.permitted(tr.yes, named), tr.permitted(tr.answered, named)
+		enough := len(yes) >= needed && !tr.vetoed
+		switch alone := strings.Contains(rule, "true") && slices.Contains(yes, "kim"); protocol {
+		case 1: // weights decide among a quorum of responses
+			enough = alone || !strings.Contains(rule, "human") && len(yes) > 0 && len(answered) >= needed
+		case 2:
+			all := tr.permitted(map[string]bool{"ada": true, "ben": true, "cyd": true, "dee": true, "kim": true}, nil)
+			enough = len(yes) > 0 && 3*len(yes) >= 2*len(all)
+		}
+		sure := enough && protocol == 0
+		o := tr.wait(sure)
+		calls := tr.called()
+		if protocol == 2 || strings.Contains(rule, "human") {
+			needed = 1
+		}
+		if tr.checkLaterCalls(t, trust, later, o.decision, needed, named) {
+			stood++
+		}
+		tr.stop()
+		if len(calls) > 0 && !enough || len(calls) > 1 || sure && len(calls) == 0 {
+			t.Fatalf("%d calls, with yes from %v\ngrants %s\nrule %s\nsteps %s\n%s", len(calls), yes, grants, rule, script, o.text)
+		}
+		if ran[protocol] += len(calls); len(calls) == 0 {
+			continue
+		}
+		event := must(trust.Check(o.decision.Proof)).Record
+		sent := must(canon.Marshal(map[string]any{"server": "files", "tool": calls[0].Name, "arguments": calls[0].Arguments}))
+		if err := (approval.Expected{SHA256: must(approval.HashOf(sent)), Approvers: yes}).Check(approval.Read(event.Type, event.Data)); err != nil {
+			t.Fatalf("%v\ngrants %s\nrule %s\nsteps %s", err, grants, rule, script)
+		}
+	}
+	if t.Log("calls that ran, by protocol: ", ran, "; standing approvals: ", stood); !covered() {
+		t.Errorf("some protocol has never approved, or no approval has stood: %v, %d", ran, stood)
+	}
 }
 
 func TestOnlyThoseWithAuthorityApproveACall(t *testing.T) {
@@ -260,59 +249,53 @@ func TestOnlyThoseWithAuthorityApproveACall(t *testing.T) {
 		people = "ada:1 ben:1 cyd:1 kim:1 eve:0"
 		gates  = "ada:0 ben:0 cyd:0 kim:1 eve:0"
 	)
-	eachVersion(t, func(t *testing.T, c *cluster, version uint64) {
-		for n, tc := range []struct {
-			grants, rule, steps string
-			runs                bool
-			since               uint64
-		}{
-			{"ada:1 ben:1 eve:1", "agora: {domain: D, approvals: 2}", "eve:yes ada:yes ada:evaluate", false, 2},
-			{"ada:1 ben:1 eve:1", "agora: {domain: D, approvals: 2}", "eve:yes ada:yes ben:yes", true, 2},
-			{"ada:0 kim:1 eve:0", "agora: {domain: D, approvals: 2}", "ada:yes kim:yes kim:evaluate", false, 2},
-			{"ada:1 ben:1 eve:1", "agora: {domain: D, approvals: 2}", "ben:yes ben:abstain eve:yes ada:yes ada:evaluate", false, 2},
-			{people, "agora: {domain: D, approvals: 1}", "ben:no cyd:no ada:yes", true, 3},
-			{people, "agora: {domain: D, approvals: 3}", "ada:yes ada:demote ben:yes cyd:yes ben:evaluate", false, 2},
-			{people, "agora: {domain: D, approvals: 3}", "ada:yes ada:demote ben:yes cyd:yes kim:yes", true, 2},
-			{"ada:0 ben:1 eve:0", "acp: {domain: D, quorum: 2}", "ada:endorse ben:endorse", false, 2},
-			{"ada:0 ben:1 cyd:1 eve:0", "acp: {domain: D, quorum: 2}", "ada:endorse ben:endorse cyd:endorse", true, 3},
-			{people, "acp: {domain: D, quorum: 2}", "ada:endorse ada:demote ben:endorse", false, 2},
-			{people, "acp: {domain: D, quorum: 2}", "ada:endorse ada:demote ben:challenge kim:resolve", false, 2},
-			{people, "acp: {domain: D, quorum: 3}", "ada:challenge ben:challenge kim:escalate kim:resolve", false, 2},
-			{people, "acp: {domain: D, quorum: 3}", "ada:endorse ben:challenge kim:escalate kim:resolve", false, 2},
-			{people, "acp: {domain: D, quorum: 3, override: true}", "ada:challenge kim:escalate kim:resolve", true, 2},
-			{people, "acp: {domain: D, quorum: 2}", "ada:endorse ben:challenge kim:resolve", true, 2},
-			{gates, "acp: {domain: D, quorum: 2}", "ada:endorse ben:challenge kim:resolve", false, 2},
-			{"kim:0 eve:0", "acp: {domain: D, human: true}", "kim:resolve", false, 2},
-			{gates, "deliberatic: {domain: D}", debate("ada") + "ada:confirm ben:confirm cyd:confirm eve:confirm", false, 2},
-			{gates, "deliberatic: {domain: D, participants: [ada, ben, kim]}", debate("ada") + "ada:confirm kim:refuse ben:confirm", false, 2},
-			{people, "deliberatic: {domain: D}", debate("ada") + "ada:confirm ben:confirm cyd:confirm kim:confirm", true, 2},
-			{people, "deliberatic: {participants: [ada, ben, cyd], reviewers: [kim]}", debate("ada") + "ben:refuse cyd:refuse op:review", false, 2},
-			{people, "deliberatic: {participants: [ada, ben, cyd], reviewers: [kim]}", debate("ada") + "ben:refuse cyd:refuse kim:review", true, 2},
-			{"ada:1 ben:1 cyd:1 kim:0 eve:0", "deliberatic: {domain: D, participants: [ada, ben, cyd], reviewers: [kim]}", debate("ada") + "ben:refuse cyd:refuse kim:review", false, 2},
-		} {
-			if version < tc.since {
-				continue
-			}
-			tr := newTrial(t, c, n, tc.grants, tc.rule)
-			if tr.subject != "" {
-				tr.play(tc.steps)
-			}
-			if o := tr.finish(tc.runs); (len(tr.called()) == 1) != tc.runs {
-				t.Errorf("%+v: %s", tc, o.text)
-			}
+	c := newCluster(t, 1)
+	for n, tc := range []struct {
+		grants, rule, steps string
+		runs                bool
+	}{
+		{"ada:1 ben:1 eve:1", "agora: {domain: D, approvals: 2}", "eve:yes ada:yes ada:evaluate", false},
+		{"ada:1 ben:1 eve:1", "agora: {domain: D, approvals: 2}", "eve:yes ada:yes ben:yes", true},
+		{"ada:0 kim:1 eve:0", "agora: {domain: D, approvals: 2}", "ada:yes kim:yes kim:evaluate", false},
+		{"ada:1 ben:1 eve:1", "agora: {domain: D, approvals: 2}", "ben:yes ben:abstain eve:yes ada:yes ada:evaluate", false},
+		{people, "agora: {domain: D, approvals: 1}", "ben:no cyd:no ada:yes", true},
+		{people, "agora: {domain: D, approvals: 3}", "ada:yes ada:demote ben:yes cyd:yes ben:evaluate", false},
+		{people, "agora: {domain: D, approvals: 3}", "ada:yes ada:demote ben:yes cyd:yes kim:yes", true},
+		{"ada:0 ben:1 eve:0", "acp: {domain: D, quorum: 2}", "ada:endorse ben:endorse", false},
+		{"ada:0 ben:1 cyd:1 eve:0", "acp: {domain: D, quorum: 2}", "ada:endorse ben:endorse cyd:endorse", true},
+		{people, "acp: {domain: D, quorum: 2}", "ada:endorse ada:demote ben:endorse", false},
+		{people, "acp: {domain: D, quorum: 2}", "ada:endorse ada:demote ben:challenge kim:resolve", false},
+		{people, "acp: {domain: D, quorum: 3}", "ada:challenge ben:challenge kim:escalate kim:resolve", false},
+		{people, "acp: {domain: D, quorum: 3}", "ada:endorse ben:challenge kim:escalate kim:resolve", false},
+		{people, "acp: {domain: D, quorum: 3, override: true}", "ada:challenge kim:escalate kim:resolve", true},
+		{people, "acp: {domain: D, quorum: 2}", "ada:endorse ben:challenge kim:resolve", true},
+		{gates, "acp: {domain: D, quorum: 2}", "ada:endorse ben:challenge kim:resolve", false},
+		{"kim:0 eve:0", "acp: {domain: D, human: true}", "kim:resolve", false},
+		{gates, "deliberatic: {domain: D}", debate("ada") + "ada:confirm ben:confirm cyd:confirm eve:confirm", false},
+		{gates, "deliberatic: {domain: D, participants: [ada, ben, kim]}", debate("ada") + "ada:confirm kim:refuse ben:confirm", false},
+		{people, "deliberatic: {domain: D}", debate("ada") + "ada:confirm ben:confirm cyd:confirm kim:confirm", true},
+		{people, "deliberatic: {participants: [ada, ben, cyd], reviewers: [kim]}", debate("ada") + "ben:refuse cyd:refuse op:review", false},
+		{people, "deliberatic: {participants: [ada, ben, cyd], reviewers: [kim]}", debate("ada") + "ben:refuse cyd:refuse kim:review", true},
+		{"ada:1 ben:1 cyd:1 kim:0 eve:0", "deliberatic: {domain: D, participants: [ada, ben, cyd], reviewers: [kim]}", debate("ada") + "ben:refuse cyd:refuse kim:review", false},
+	} {
+		tr := newTrial(t, c, n, tc.grants, tc.rule)
+		if tr.subject != "" {
+			tr.play(tc.steps)
 		}
-	})
+		if o := tr.finish(tc.runs); (len(tr.called()) == 1) != tc.runs {
+			t.Errorf("%+v: %s", tc, o.text)
+		}
+	}
 }
 
 func TestARevokedVotersYesDoesNotCount(t *testing.T) {
-	eachVersion(t, func(t *testing.T, c *cluster, _ uint64) {
-		tr := newTrial(t, c, 0, "", twoOfThree)
-		tr.play("ben:yes")
-		do(t, c, "op", registry.KindRevoke, registry.Revoke{ID: "ben", Reason: "leaked"})
-		tr.play("ada:yes ada:evaluate")
-		tr.finish(false)
-		tr.wantCalls(0)
-	})
+	c := newCluster(t, 1)
+	tr := newTrial(t, c, 0, "", twoOfThree)
+	tr.play("ben:yes")
+	do(t, c, "op", registry.KindRevoke, registry.Revoke{ID: "ben", Reason: "leaked"})
+	tr.play("ada:yes ada:evaluate")
+	tr.finish(false)
+	tr.wantCalls(0)
 }
 
 func TestAYesEndsWithTheKeyThatSignedIt(t *testing.T) {
@@ -361,51 +344,15 @@ func TestAChallengeOutlastsTheKeyThatSignedIt(t *testing.T) {
 	tr.finish(true).want(t, "")
 }
 
-func TestANodeThatRepeatsAResponseDoesNotFillAQuorum(t *testing.T) {
-	c := newClusterAt(t, 1, 2)
-	twice := tamper(func(req *http.Request, _ string) func(string) string {
-		subject := req.URL.Query().Get("subject")
-		if subject == "" {
-			return nil
-		}
-		return func(string) (stream string) {
-			for event, err := range c.as("ben").EventsOf(req.Context(), subject, 0) {
-				_, proven, unproven := c.as("ben", client.Proven()).ProveEvent(req.Context(), event.Index)
-				if err != nil || unproven != nil {
-					break
-				}
-				if stream += strings.Repeat(fmt.Sprintf("data: %s\n\n", proven.Leaf.Text), 2); event.Type == "acp.decided" {
-					break
-				}
-			}
-			return stream
-		}
-	})
-	tr := newTrial(t, c, 0, "ada:0 ben:1 eve:0", "acp: {domain: D, quorum: 2}", twice.option())
-	tr.play("ada:endorse ben:endorse")
-	tr.finish(true).want(t, gate.CodeNotApproved, "not enough")
-	tr.wantCalls(0)
-}
-
 func TestAHumanWithoutAuthorityNeverReadsAClassifiedCall(t *testing.T) {
-	c := newClusterAt(t, 1, 3) // later versions refuse the resolution
-	tr := newTrial(t, c, 0, "kim:0 eve:0", "acp: {domain: D, human: true, classification: 1}")
+	tr := newTrial(t, newCluster(t, 1), 0, "kim:0 eve:0", "acp: {domain: D, human: true, classification: 1}")
 	tr.play("kim:resolve")
-	tr.finish(true).want(t, gate.CodeNotApproved, "a human with authority")
+	if tr.answered["kim"] {
+		t.Error("the cluster takes kim's resolution")
+	}
+	tr.finish(false)
+	tr.wantCalls(0)
 	if v := must(client.Query(t.Context(), tr.c.as("kim"), acp.QueryGet, acp.GetParams{ProposalID: tr.subject})); !v.Withheld {
 		t.Errorf("kim reads %s", v.Payload)
 	}
-}
-
-func TestANodeThatNamesAnOlderVersionGetsNoCallMade(t *testing.T) {
-	older := tamper(func(_ *http.Request, body string) func(string) string {
-		if !strings.Contains(body, "membership.members") && !strings.Contains(body, "registry.grants") {
-			return nil
-		}
-		return strings.NewReplacer(fmt.Sprint(`"fsm_version":`, fsm.Version), `"fsm_version":2`, `"authority":"0"`, `"authority":"1"`).Replace
-	})
-	tr := newTrial(t, newUpgradedCluster(t), 0, "ada:0 ben:1 eve:0", "agora: {domain: D, approvals: 2}", older.option())
-	tr.play("ada:yes ben:yes")
-	tr.finish(true).want(t, gate.CodeNotApproved, "approved, 2 yes and 0 no, which is not enough", "without authority")
-	tr.wantCalls(0)
 }

@@ -1,12 +1,7 @@
 package gate_test
 
 import (
-	"context"
 	"encoding/json"
-	"log/slog"
-	"os"
-	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/acp"
@@ -80,29 +75,4 @@ func TestARetryGetsADecisionThatIsArchived(t *testing.T) {
 			l.wantCalls(test.calls)
 		})
 	}
-}
-
-// Below version 3 the gate counts the votes itself, and must not take archived ones for missing ones.
-func TestAnArchivedApprovalOfVersion2IsNotReportedAsARejection(t *testing.T) {
-	c := newClusterAt(t, 1, 2)
-	log := must(os.Create(filepath.Join(t.TempDir(), "log")))
-	t.Cleanup(func() { _ = log.Close() })
-	cfg := gate.Config{Policy: guarding(adaDecides), Client: c.as("eve", client.Proven()), Log: slog.New(slog.NewTextHandler(log, nil))}
-	l := newLab(t, cfg).connect(nil)
-	first := l.attempt(`{}`)
-	first.giveUp()
-	c.vote(t, first.subject, "ada:yes eve:evaluate")
-	c.archiveAll(t)
-
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	ended := make(chan outcome, 1)
-	go func() { ended <- l.call(ctx, tool("write", `{}`)) }()
-	eventually(t, "the gate says why it waits", func() bool {
-		return len(ended) > 0 || strings.Contains(string(must(os.ReadFile(log.Name()))), "are archived, and cannot be counted")
-	})
-	if len(ended) > 0 {
-		t.Errorf("the call has ended: %s", (<-ended).text)
-	}
-	l.wantCalls(0)
 }

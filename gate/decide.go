@@ -14,7 +14,6 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/service/changes"
 	"github.com/deliberd/deliberd/internal/service/insist"
@@ -47,13 +46,15 @@ type Decision struct {
 	CallHash string `json:"call_sha256"` // of the [Call] as canonical JSON
 	Approved bool   `json:"approved"`
 	Outcome  string `json:"outcome"` // in words
-	// ApprovedBy lists those whose yes has counted. It is absent below state-machine version 3.
+	// ApprovedBy lists those whose yes has counted.
 	ApprovedBy []string `json:"approved_by,omitempty"`
 	// Emergency is the member who has ended the round alone. Approved then says whether the policy accepts that.
 	Emergency string `json:"emergency,omitempty"`
 	// Objections are as one node told them. All else is proven.
 	Objections []Objection  `json:"objections,omitempty"`
 	Proof      *proof.Proof `json:"proof"` // of the event that ended the round or the proposal
+
+	unrecorded bool // its protocol has approved it, without a record of the approvers
 }
 
 // Objection is who was against a call, and why.
@@ -70,15 +71,18 @@ type proposal struct {
 	call Decision        // its CallID and CallHash
 }
 
+// proposalForm is [policy.Rule.Proposal] or [policy.Rule.BaseProposal].
+type proposalForm func(gate, title string, call json.RawMessage) (kind string, body any)
+
 // proposalOf is the proposal of a call under an id.
-func (g *Gate) proposalOf(c *call, version uint64, id string) (p proposal, err error) {
+func (g *Gate) proposalOf(c *call, form proposalForm, id string) (p proposal, err error) {
 	shown := c.Call
 	shown.ID = id
 	text, err := canon.Marshal(shown)
 	if err != nil {
 		return p, err
 	}
-	kind, body := c.rule.ProposalAt(version, g.cfg.Client.Me().ID, fmt.Sprintf("May %.100s be called at %.100s?", c.Tool, c.Server), text)
+	kind, body := form(g.cfg.Client.Me().ID, fmt.Sprintf("May %.100s be called at %.100s?", c.Tool, c.Server), text)
 	p = proposal{kind: kind, call: Decision{CallID: id, CallHash: fmt.Sprintf("%x", canon.Hash(text))}}
 	p.body, err = canon.Marshal(body)
 	return p, err
@@ -106,18 +110,14 @@ func (g *Gate) pendingOf(c *call, by proposal, action string) *pending {
 
 // decide proposes a call and waits for the proof of the decision.
 func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
-	version, err := g.version(ctx, c.rule)
-	if err != nil {
-		return nil, err
-	}
 	if c.hasTakeover() {
-		return g.decideWithTakeover(ctx, c, version)
+		return g.decideWithTakeover(ctx, c)
 	}
-	want, err := g.proposalOf(c, version, c.ID)
+	want, err := g.proposalOf(c, c.rule.Proposal, c.ID)
 	if err != nil {
 		return nil, err
 	}
-	action, err := g.cfg.Client.Sign(ctx, want.kind, g.bodyToSend(ctx, c, want))
+	action, err := g.cfg.Client.Sign(ctx, want.kind, c.bodyToSend(want))
 	if err != nil {
 		return nil, err
 	}
@@ -136,20 +136,6 @@ func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
 		p.protocol.withdraw(last)
 	}
 	return nil, err
-}
-
-// version is the state-machine version in whose form a call is proposed. Nodes that name too low a
-// version get no call approved: the cluster records the approvers of every tool call, and two thirds
-// must confirm the winner of a round under any influence.
-func (g *Gate) version(ctx context.Context, r *policy.Rule) (uint64, error) {
-	if r.ACP != nil && !r.ACP.Override {
-		return feature.ApprovalRecords, nil
-	}
-	records, err := g.cfg.Client.Supports(insist.On(ctx), feature.ApprovalRecords)
-	if !records {
-		return feature.ApprovalRecords - 1, err
-	}
-	return feature.ApprovalRecords, nil
 }
 
 // open submits a proposal, under a spare id if somebody else has taken its own. It returns the id
@@ -268,15 +254,16 @@ func (g *Gate) look(ctx context.Context, p *pending) error {
 	if event.Subject != p.Subject || outcome == "" {
 		return fmt.Errorf("event %d is not the decision that the node says it is", index)
 	}
-	if approved, outcome, err = g.confirm(ctx, p, event, approved, outcome); err != nil {
-		return err
-	}
-	p.Approved, p.Outcome, p.Objections, p.Proof = approved, outcome, end.objections, proven
+	p.Approved, p.Outcome = p.confirm(event, approved, outcome)
+	p.Objections, p.Proof = end.objections, proven
 	return nil
 }
 
 // advice says what a caller can do about a call that was not approved.
 func (d *Decision) advice(requester string) string {
+	if d.unrecorded {
+		return "make the call again, which asks the approvers anew"
+	}
 	if d.Emergency != "" {
 		return "tell the user, and call again when all the approvers that the rule asks for can answer"
 	}
@@ -307,7 +294,7 @@ func (g *Gate) searchEnd(ctx context.Context, p *pending, end *ending) (index ui
 	return offered.Leaf.Index, outcome != ""
 }
 
-// streamEnd finds that event in the stream. Early releases cannot search, and a search by time can find
+// streamEnd finds that event in the stream. Its time is not always known, and a search by time can find
 // an earlier event of the same type.
 func (g *Gate) streamEnd(ctx context.Context, p *pending) (uint64, error) {
 	defer g.beginScan(ctx)()

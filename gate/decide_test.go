@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -71,22 +70,14 @@ func TestAWriteWaitsForTwoOfThreeAndHappensOnceAsItWasApproved(t *testing.T) {
 }
 
 func TestAWriteThatLacksItsVotesSaysWhoObjectedAndWhy(t *testing.T) {
-	eachVersion(t, lacksItsVotes)
-}
-
-func lacksItsVotes(t *testing.T, c *cluster, version uint64) {
-	abstained := []string{twoOfThree, "ada:yes ben:abstain ada:evaluate", "only 1 of 2 approvals", "ben (abstain)"}
-	byDomain := []string{"agora: {domain: ops.files, approvals: 5}", "dee:no", "dee (no)"}
-	if version >= 3 {
-		abstained = []string{twoOfThree, "ada:yes ben:abstain ada:evaluate cyd:no", "2 approvals cannot be reached", "ben (abstain)", "meet the objections"}
-	}
+	c := newCluster(t, 1)
 	for _, tc := range [][]string{
 		{twoOfThree, "ada:no ben:no", "rejected, 0 yes and 2 no", `ada (no): "ada says so"`, `ben (no)`},
 		{twoOfThree, "ada:yes kim:veto", "vetoed", `kim (veto): "kim says so"`},
-		abstained,
+		{twoOfThree, "ada:yes ben:abstain ada:evaluate cyd:no", "2 approvals cannot be reached", "ben (abstain)", "meet the objections"},
 		{twoOfThree, "ada:yes ben:abstain cyd:abstain", "2 approvals cannot be reached"},
 		{"agora: {voters: [ada, ben, cyd], approvals: 3}", "ben:no", "3 approvals cannot be reached", "ben (no)"},
-		byDomain,
+		{"agora: {domain: ops.files, approvals: 5}", "dee:no", "dee (no)"},
 		{twoOfThree + ", timeout: 1s", "", "timed-out", "cyd (silent)", "deliberd approve ID"},
 	} {
 		l := c.gate(t, tc[0]).connect(nil)
@@ -221,16 +212,12 @@ func TestADeliberaticRoundDecidesACall(t *testing.T) {
 	l.wantCalls(1)
 }
 
-func TestARoundHasOneVoteFromVersion3(t *testing.T) {
-	for version, want := range map[uint64]deliberatic.Influence{1: "", 2: deliberatic.PerAuthor, 3: deliberatic.OneVote} {
-		t.Run(fmt.Sprint(version), func(t *testing.T) {
-			c := newClusterAt(t, 1, version)
-			call := c.gate(t, "timeout: 1h, deliberatic: {participants: [ada, ben, cyd]}").connect(nil).attempt(`{}`)
-			view := must(client.Query(t.Context(), c.as("eve"), deliberatic.QueryGet, deliberatic.RoundParams{Round: call.subject}))
-			if call.giveUp(); view.Round.Influence != want {
-				t.Errorf("at version %d the round has the influence %q", version, view.Round.Influence)
-			}
-		})
+func TestEachParticipantOfARoundHasOneVote(t *testing.T) {
+	c := newCluster(t, 1)
+	call := c.gate(t, "timeout: 1h, deliberatic: {participants: [ada, ben, cyd]}").connect(nil).attempt(`{}`)
+	view := must(client.Query(t.Context(), c.as("eve"), deliberatic.QueryGet, deliberatic.RoundParams{Round: call.subject}))
+	if call.giveUp(); view.Round.Influence != deliberatic.OneVote {
+		t.Errorf("the round has the influence %q", view.Round.Influence)
 	}
 }
 
@@ -267,19 +254,4 @@ func TestAnApprovalDoesNotWaitForInputBeyondTheTimeout(t *testing.T) {
 	if early, late := gate.Continue(&policy.Rule{Timeout: time.Hour}), gate.Continue(&policy.Rule{}); early != nil || late == nil {
 		t.Errorf("in time: %v, too late: %v", early, late)
 	}
-}
-
-func TestBelowVersion3ATieWaitsForThoseWhoCanBreakIt(t *testing.T) {
-	c := newClusterAt(t, 1, 2)
-	var looks atomic.Int64
-	l := c.gate(t, "agora: {voters: [ada, ben, cyd], approvals: 1}", tamper(func(_ *http.Request, body string) func(string) string {
-		looks.Add(int64(strings.Count(body, "agora.get")))
-		return nil
-	}).option()).connect(nil)
-	round, ended := l.propose(t.Context(), tool("write", `{}`))
-	c.vote(t, round, "ben:no ada:yes")
-	looked := looks.Load()
-	eventually(t, "the gate looks again", func() bool { return len(ended) > 0 || looks.Load() > looked+1 })
-	c.vote(t, round, "cyd:yes")
-	(<-ended).want(t, "")
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/gate/policy"
 )
 
@@ -31,4 +32,13 @@ func (g *Gate) CheckApproved(tool, approved, sent string) error {
 	}
 	c.decision, c.real = &Decision{CallHash: fmt.Sprintf("%x", sha256.Sum256(c.recordedAs("")))}, json.RawMessage(sent)
 	return c.checkApproved()
+}
+
+// Conclude is what the gate tells a caller about the event that has ended a decision.
+func Conclude(r *policy.Rule, c *client.Client, end fsm.Record) (approved bool, outcome, advice string) {
+	p := &pending{rule: r, Decision: Decision{Objections: []Objection{{By: "cyd", Kind: "no"}}}}
+	p.protocol, _ = protocolOf(r, c, "")
+	carried, outcome := p.protocol.judge(end.Type, end.Data)
+	approved, outcome = p.confirm(&end, carried, outcome)
+	return approved, outcome, p.advice(c.Me().ID)
 }

@@ -37,7 +37,6 @@ const (
 	CodeTurnedAway  = "turned_away"          // an HTTP server did not accept the call
 	CodeTakenOver   = takeover.CodeTakenOver // a later, identical call waits in its place
 	CodeVoided      = takeover.CodeVoided    // by a restore or a recovery; an identical call may have run
-	CodeNoTakeover  = "no_takeover"          // the cluster's state-machine version is too old for it
 	// CodeBadSecretsKey means that [Config.SecretsKey] cannot be read or created.
 	CodeBadSecretsKey = "bad_secrets_key"
 )

@@ -1,12 +1,10 @@
 package gate
 
 import (
-	"context"
 	"encoding/json"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -42,20 +40,14 @@ func riskyEffects(call agentcall.Call) (does effects.Set) {
 	return does & effects.Risky
 }
 
-// takesHeld reports whether the cluster accepts what [call.held] says.
-func (g *Gate) takesHeld(ctx context.Context) bool {
-	takes, err := g.cfg.Client.Supports(ctx, feature.HeldProposals)
-	return err == nil && takes
-}
-
-// bodyToSend is a proposal's body, with the field held if the cluster takes that. A round of Deliberatic has none,
+// bodyToSend is a proposal's body, with the field held. A round of Deliberatic has none,
 // because the verifiers of its export refuse unknown fields.
-func (g *Gate) bodyToSend(ctx context.Context, c *call, p proposal) json.RawMessage {
+func (c *call) bodyToSend(p proposal) json.RawMessage {
 	if c.rule.Deliberatic != nil {
 		return p.body
 	}
 	var fields map[string]json.RawMessage
-	if !g.takesHeld(ctx) || json.Unmarshal(p.body, &fields) != nil {
+	if json.Unmarshal(p.body, &fields) != nil {
 		return p.body
 	}
 	fields[approval.HeldField] = canon.MustMarshal(c.held())

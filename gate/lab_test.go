@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"flag"
 	"net"
 	"os"
@@ -20,7 +19,6 @@ import (
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/gate/transport"
@@ -28,8 +26,6 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
-	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -63,35 +59,9 @@ type cluster struct {
 	urls    []string // of the node that has replaced the cluster, if one has
 }
 
-func newCluster(t *testing.T, nodes int) *cluster { return newClusterAt(t, nodes, 0) }
-
-// newClusterAt starts a cluster at a state-machine version; 0 is the latest.
-func newClusterAt(t *testing.T, nodes int, version uint64) *cluster {
-	return startCluster(t, nodes, &version)
-}
-
-// newUpgradedCluster has the latest version and a genesis of version 2, so that its only node can claim that version.
-func newUpgradedCluster(t *testing.T) *cluster {
-	version := uint64(2)
-	c := startCluster(t, 1, &version)
-	version = fsm.Version
-	if err := errors.Join(c.Kill(0), c.Revive(t.Context(), 0), c.WaitReady(t.Context())); err != nil {
-		t.Fatal(err)
-	}
-	operator := must(c.Client(c.Operator()))
-	for must(operator.Version(t.Context())) < version {
-		_, _, err := client.Do(t.Context(), operator, membership.KindUpgrade, membership.Upgrade{Version: version})
-		if err != nil && client.CodeOf(err) != membership.CodeVersionUnknown { // until the node has announced its version
-			t.Fatal(err)
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-	return c
-}
-
-func startCluster(t *testing.T, nodes int, version *uint64) *cluster {
+func newCluster(t *testing.T, nodes int) *cluster {
 	t.Parallel()
-	started := testcluster.Start(t, embedded.Config{Nodes: nodes, Tune: func(_ int, cfg *node.Config) { cfg.Speaks = *version }})
+	started := testcluster.Start(t, embedded.Config{Nodes: nodes})
 	c := &cluster{Cluster: started, members: map[string]*client.Identity{}}
 	if err := demo.Cast(t.Context(), c.Cluster, c.members); err != nil {
 		t.Fatal(err)

@@ -20,8 +20,6 @@ type protocol interface {
 	advance(ctx context.Context) (*ending, error)
 	// judge reads one of its events. The outcome is empty unless the event ends it.
 	judge(event string, data json.RawMessage) (approved bool, outcome string)
-	// recount checks that those who count have approved it, where its last event does not say so.
-	recount(ctx context.Context, h history) (bool, error)
 	// requirement says who must approve, for a decision that has ended without them.
 	requirement() string
 	// withdraw spares the others a decision that nobody waits for, if the protocol
@@ -48,9 +46,7 @@ func protocolOf(r *policy.Rule, c *client.Client, id string) (protocol, string) 
 	return deliberaticRound{c, id, r.Deliberatic}, id
 }
 
-// agoraRound resolves by itself if it has approvals. One with a quorum, below state-machine
-// version 3, is evaluated as soon as it is clear. The quorum counts all votes: to evaluate when
-// that is met would end "two of three" at one yes and one no.
+// agoraRound resolves by itself once it has its approvals, or can no longer get them.
 type agoraRound struct {
 	client *client.Client
 	id     string
@@ -72,36 +68,10 @@ func (r agoraRound) advance(ctx context.Context) (*ending, error) {
 	if v.Resolution != nil {
 		return &ending{"agora.resolved", machine.Stamp(v.Resolution.ResolvedAt), r.objections(v)}, nil
 	}
-	if v.Proposal.Approvals == 0 {
-		err = r.steer(ctx, v)
+	if v.Proposal.Approvals == 0 { // no vote in it could count, so the voters are spared
+		err = r.veto(ctx, unrecordedReason)
 	}
 	return nil, err
-}
-
-// steer ends a round with a quorum once the votes that count have decided it.
-func (r agoraRound) steer(ctx context.Context, v agora.View) (err error) {
-	voters := v.Proposal.Voters
-	if v.Tally.VotesCast > 0 {
-		if voters, err = counting(ctx, r.client, r.rule.Domain, voters...); err != nil {
-			return err
-		}
-	}
-	var yes, silent uint64
-	for _, id := range voters {
-		if vote, voted := v.Votes[id]; !voted {
-			silent++
-		} else if vote.Choice == agora.Yes {
-			yes++
-		}
-	}
-	reachable := yes+silent >= r.rule.Approvals && v.Tally.YesWeight+float64(silent) > v.Tally.NoWeight
-	switch {
-	case v.Veto != nil, yes >= r.rule.Approvals && v.Tally.Approves(), !reachable && v.Decidable && !v.Tally.Approves():
-		return r.evaluate(ctx)
-	case !reachable:
-		return r.veto(ctx, fmt.Sprintf("%v approvals cannot be reached any more", r.rule.Approvals))
-	}
-	return nil
 }
 
 func (r agoraRound) objections(v agora.View) (out []Objection) {
@@ -120,16 +90,12 @@ func (r agoraRound) objections(v agora.View) (out []Objection) {
 	return out
 }
 
-func (r agoraRound) evaluate(ctx context.Context) error {
-	_, _, err := client.Do(ctx, r.client, agora.KindEvaluate, agora.EvaluateBody{RoundID: r.id})
-	return err
-}
-
 func (r agoraRound) veto(ctx context.Context, reason string) error {
 	if _, _, err := client.Do(ctx, r.client, agora.KindVeto, agora.VetoBody{RoundID: r.id, Reason: reason}); err != nil {
 		return err
 	}
-	return r.evaluate(ctx)
+	_, _, err := client.Do(ctx, r.client, agora.KindEvaluate, agora.EvaluateBody{RoundID: r.id})
+	return err
 }
 
 func (r agoraRound) withdraw(ctx context.Context) {

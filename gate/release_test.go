@@ -132,25 +132,18 @@ func TestAStandingApprovalReleasesNoCallThatWaitsUnderOtherTerms(t *testing.T) {
 
 func TestACallThatCannotBeReleasedStaysInTheInboxesWhateverItsRequesterReports(t *testing.T) {
 	t.Parallel()
-	for _, tc := range []struct {
-		version     uint64
-		rule, steps string
-	}{
-		{3, "agora: {voters: [ada]}", "ada:extend ada:yes"},
-		{4, "agora: {voters: [ada]}, proof: {operators: 1}", "ada:extend ada:yes"},
-		{4, "deliberatic: {participants: [ada, ben, cyd]}",
+	for _, tc := range []struct{ rule, steps string }{
+		{"agora: {voters: [ada]}, proof: {operators: 1}", "ada:extend ada:yes"},
+		{"deliberatic: {participants: [ada, ben, cyd]}",
 			"ada:extend ben:extend cyd:extend " + debate("ada") + "ada:confirm ben:confirm cyd:confirm"},
 	} {
-		t.Run(fmt.Sprint(tc.version, tc.rule), func(t *testing.T) {
-			c := newClusterAt(t, 1, tc.version)
+		t.Run(tc.rule, func(t *testing.T) {
+			c := newCluster(t, 1)
 			tr := newTrial(t, c, 0, "", "takeover: true, "+tc.rule)
 			tr.attempt(later).giveUp()
 			tr.play(tc.steps)
 			(<-tr.ended).want(t, "")
 			retry := tr.attempt(later) // it looks for standing approvals at once
-			if tc.version == 3 {
-				tr.wantRefused(machine.CodeMalformed, tr.proposedCall(retry.subject))
-			}
 			do(t, c, "eve", takeover.KindReport, takeover.ReportBody{Subject: retry.subject, Result: takeover.Unknown})
 			if !c.asks(t, "ada", retry.subject) {
 				t.Error("ada is no longer asked")

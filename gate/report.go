@@ -5,9 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
-	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -42,8 +40,7 @@ func (g *Gate) reportResult(c *call, result takeover.Result) {
 	_, err := g.act(ctx, string(takeover.KindReport), takeover.ReportBody{Subject: c.decision.Subject, Result: result})
 	switch code := client.CodeOf(err); {
 	case err == nil, code == takeover.CodeReported:
-	case code == machine.CodeNotFound: // the decision is older than gate.report
-	case outdated.Refusal(ctx, g.cfg.Client, err, feature.CallReports):
+	case code == machine.CodeNotFound: // the decision was opened before the cluster kept reports
 	default:
 		g.cfg.Log.Warn("the end of a call is not reported to the cluster", "subject", c.decision.Subject, "result", result, "error", err)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
@@ -44,7 +43,7 @@ func (c *call) match(terms approval.Terms) takeover.Match {
 
 // termsOf is the proposal of a call under an id, and who would decide it.
 func (g *Gate) termsOf(c *call, id string) (proposal, approval.Terms, error) {
-	want, err := g.proposalOf(c, feature.StandingApprovals, id)
+	want, err := g.proposalOf(c, c.rule.Proposal, id)
 	_, terms, _ := approval.Split(want.kind, want.body) // the cluster refuses what is no tool call
 	return want, terms, err
 }
@@ -57,15 +56,13 @@ func (g *Gate) use(ctx context.Context, c *call, id string, b takeover.UseBody) 
 	}
 	b.Call, b.Terms, b.Run = c.recordedAs(id), terms.SHA256, c.run
 	b.Parts, b.Scopes, b.TimeoutMS = c.parts, c.like, c.rule.Timeout.Milliseconds()
-	if project := c.held().Project; project != "" && g.takesHeld(ctx) {
-		b.Project = project
-	}
+	b.Project = c.held().Project
 	answer, err := g.act(ctx, string(takeover.KindUse), b)
 	if insist.MayPass(client.CodeOf(err)) || ctx.Err() != nil || err != nil && b.InsteadOf != "" {
 		return nil, err
 	}
 	var result takeover.UseResult
-	if err != nil || canon.Unmarshal(answer.Result, &result) != nil || len(result.Standing) == 0 { // as below state-machine version 3
+	if err != nil || canon.Unmarshal(answer.Result, &result) != nil || len(result.Standing) == 0 {
 		return nil, nil
 	}
 	var scopes []toolcall.Scope
@@ -91,10 +88,9 @@ const protocolStanding = "standing"
 // standingUse is the event that records the use for one call, by its hash.
 type standingUse struct{ call string }
 
-func (standingUse) advance(context.Context) (*ending, error)       { return &ending{}, nil }
-func (standingUse) recount(context.Context, history) (bool, error) { return false, nil }
-func (standingUse) requirement() string                            { return "it must cover this call" }
-func (standingUse) withdraw(context.Context)                       {}
+func (standingUse) advance(context.Context) (*ending, error) { return &ending{}, nil }
+func (standingUse) requirement() string                      { return "it must cover this call" }
+func (standingUse) withdraw(context.Context)                 {}
 
 func (u standingUse) judge(event string, data json.RawMessage) (bool, string) {
 	a := approval.Read(event, data)

@@ -146,11 +146,11 @@ func TestAStandingApprovalAppliesOnlyToItsRunAndItsRule(t *testing.T) {
 func TestAnOfferTakesItsTermsFromTheProposalAndNotFromTheRequester(t *testing.T) {
 	c := newCluster(t, 1)
 	call := canon.MustMarshal(gate.Call{Type: "tool_call", ID: "01ARZ3NDEKTSV4RRFFQ69G5FAV", Server: "files", Tool: "write", Arguments: json.RawMessage(later)})
-	kind, body := guarding(twoOfThree).Rules[1].ProposalAt(3, "eve", "", call)
+	kind, body := guarding(twoOfThree).Rules[1].Proposal("eve", "", call)
 	_, terms, _ := approval.Split(kind, canon.MustMarshal(body))
 	scopes := []toolcall.Scope{{Words: []string{"path"}, Named: true, Paths: []string{"/d0"}}}
 	do(t, c, "eve", takeover.KindUse, takeover.UseBody{Call: call, Terms: terms.SHA256, Parts: scopes, Scopes: scopes, TimeoutMS: 3600_000})
-	kind, body = guarding("agora: {voters: [dee]}").Rules[1].ProposalAt(3, "eve", "", call)
+	kind, body = guarding("agora: {voters: [dee]}").Rules[1].Proposal("eve", "", call)
 	var round struct{ RoundID string }
 	json.Unmarshal(must(c.as("eve").Do(t.Context(), kind, body)).Result, &round)
 	wider := takeover.AllowBody{StandingBody: takeover.StandingBody{Gate: "eve", Subject: round.RoundID}, Scopes: []toolcall.Scope{{Prefix: true}}, ForMS: 3600_000}

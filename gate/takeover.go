@@ -9,10 +9,8 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/service/insist"
-	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -21,7 +19,7 @@ var errTakenOver = machine.Refuse(CodeTakenOver, "use the result of the later ca
 
 // decideWithTakeover is [Gate.decide] for a call that continues the decision of an earlier
 // attempt, if there is one, and leaves its own open for a later attempt.
-func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) (*Decision, error) {
+func (g *Gate) decideWithTakeover(ctx context.Context, c *call) (*Decision, error) {
 	if err := g.checkRecovery(ctx, c); err != nil {
 		return nil, err
 	}
@@ -33,9 +31,9 @@ func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) 
 		return nil, err
 	}
 	attempt := takeover.AttemptBody{Call: h.Call, Attempt: c.ID}
-	p, err := g.adopt(lasting, c, version, h)
+	p, err := g.adopt(lasting, c, h)
 	if idReused(err) {
-		p, err = g.adoptRival(lasting, c, version, h, err)
+		p, err = g.adoptRival(lasting, c, h, err)
 	}
 	if _, unknown := client.UnknownOutcome(err); unknown {
 		return nil, err // the proposal may still arrive: without its hold, a retry would open a second one
@@ -98,7 +96,7 @@ func outlast(parent context.Context) (context.Context, context.CancelFunc) {
 
 // holdKey is the same at every state-machine version, so that a call outlasts an upgrade.
 func (g *Gate) holdKey(c *call) (string, error) {
-	unnamed, err := g.proposalOf(c, feature.Takeover, "")
+	unnamed, err := g.proposalOf(c, c.rule.BaseProposal, "")
 	if err != nil {
 		return "", err
 	}
@@ -120,10 +118,6 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 		err = canon.Unmarshal(answer.Result, &h)
 	}
 	switch {
-	case outdated.Refusal(ctx, g.cfg.Client, err, feature.Takeover):
-		return h, 0, machine.Refuse(CodeNoTakeover,
-			"run this build on every node, which raises the version, or remove takeover from the policy",
-			"takeover needs state-machine version %d, and the cluster has an older one", feature.Takeover)
 	case err != nil:
 		return h, 0, err
 	case h.State == takeover.Void:
@@ -172,8 +166,8 @@ func (g *Gate) held(ctx context.Context, key string) (h takeover.Hold, err error
 
 // adopt proposes a held call, or checks that an earlier attempt has proposed exactly this.
 // Attempts that propose at the same time sign actions with the same id, of which one is applied.
-func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Hold) (*pending, error) {
-	want, err := g.proposalOf(c, version, h.Call)
+func (g *Gate) adopt(ctx context.Context, c *call, h takeover.Hold) (*pending, error) {
+	want, err := g.proposalOf(c, c.rule.Proposal, h.Call)
 	if err != nil {
 		return nil, err
 	}
@@ -183,7 +177,7 @@ func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Ho
 	id, step := h.Action(), stepResumed
 	if h.Subject == "" {
 		me := g.cfg.Client.Me()
-		action, err := me.Key().Sign(me.Cluster, id, want.kind, me.ID, g.bodyToSend(ctx, c, want))
+		action, err := me.Key().Sign(me.Cluster, id, want.kind, me.ID, c.bodyToSend(want))
 		if err != nil {
 			return nil, err
 		}
@@ -205,7 +199,7 @@ func idReused(err error) bool {
 
 // adoptRival continues the decision that an attempt of another run has opened at the same moment, in an
 // action that differs in its field held. It returns the refusal unless the cluster proves that there is one.
-func (g *Gate) adoptRival(ctx context.Context, c *call, version uint64, h takeover.Hold, refusal error) (*pending, error) {
+func (g *Gate) adoptRival(ctx context.Context, c *call, h takeover.Hold, refusal error) (*pending, error) {
 	now, _, err := g.hold(ctx, c)
 	switch {
 	case errors.Is(err, errTakenOver):
@@ -213,14 +207,14 @@ func (g *Gate) adoptRival(ctx context.Context, c *call, version uint64, h takeov
 	case err != nil || now.Call != h.Call || now.Subject == "":
 		return nil, refusal
 	}
-	return g.adopt(ctx, c, version, now)
+	return g.adopt(ctx, c, now)
 }
 
-// wouldPropose reports whether a held proposal is the one for this call, at whichever
-// state-machine version the earlier attempt saw.
+// wouldPropose reports whether a held proposal is the one for this call. One in the base form is adopted too, so that
+// its hold ends and the caller is told to ask again.
 func (g *Gate) wouldPropose(c *call, h takeover.Hold) bool {
-	return slices.ContainsFunc([]uint64{feature.ApprovalRecords, feature.Takeover}, func(version uint64) bool {
-		sent, err := g.proposalOf(c, version, h.Call)
+	return slices.ContainsFunc([]proposalForm{c.rule.Proposal, c.rule.BaseProposal}, func(form proposalForm) bool {
+		sent, err := g.proposalOf(c, form, h.Call)
 		return err == nil && h.Proposal == h.HashOf(sent.kind, sent.body)
 	})
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 )
@@ -149,25 +148,6 @@ func TestACallThatOnePersonMayOverrideIsNotTakenOverUnderAStricterRule(t *testin
 	stricter.wantSteps("received proposed")
 }
 
-func TestARetryTakesOverWhicheverVersionANodeNames(t *testing.T) {
-	c := newUpgradedCluster(t)
-	l := c.gate(t, adaDecides).connect(nil)
-	older := l.beside(c, "eve", adaDecides, tamper(func(_ *http.Request, body string) func(string) string {
-		if !strings.Contains(body, "membership.members") {
-			return nil
-		}
-		return strings.NewReplacer(fmt.Sprint(`"fsm_version":`, fsm.Version), `"fsm_version":2`).Replace
-	}).option())
-	for n, gates := range [][2]*lab{{l, older}, {older, l}} {
-		arguments := fmt.Sprintf(`{"n":%d}`, n)
-		first := gates[0].attempt(arguments)
-		first.giveUp()
-		c.vote(t, first.subject, "ada:yes")
-		gates[1].call(t.Context(), tool("write", arguments)).want(t, "")
-	}
-	l.wantCalls(2)
-}
-
 func TestIdenticalCallsAtSeveralGatesAreAskedOnceAndExecutedOnce(t *testing.T) {
 	c := newCluster(t, 1)
 	// No gate learns that it was replaced before it tries to consume the approval.
@@ -280,9 +260,4 @@ func TestTheGatesKeyDoesNotSufficeToGetACallExecuted(t *testing.T) {
 	c.vote(t, "eve/"+id, "eve:yes")
 	l.call(t.Context(), tool("write", `{}`)).want(t, client.CodeUnproven, "who else has the gate's key")
 	l.wantCalls(0)
-}
-
-func TestTakeoverOnAnOlderClusterSaysWhatToDo(t *testing.T) {
-	l := newClusterAt(t, 1, 1).gate(t, adaDecides).connect(nil)
-	l.call(t.Context(), tool("write", `{}`)).want(t, gate.CodeNoTakeover, "version 2", "remove takeover")
 }

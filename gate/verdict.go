@@ -1,39 +1,30 @@
 package gate
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
 
+// unrecordedReason is why a decision that was opened below state-machine version 3 never approves a call.
+const unrecordedReason = "it was opened before the cluster recorded who approves a call, so the call must be made again"
+
 // confirm says whether the proven end of a decision lets this very call run under a rule, and
 // completes the outcome. carried reports that the protocol has approved it.
-func (g *Gate) confirm(ctx context.Context, p *pending, end *fsm.Record, carried bool, outcome string) (bool, string, error) {
+func (p *pending) confirm(end *fsm.Record, carried bool, outcome string) (bool, string) {
 	record := approval.Read(end.Type, end.Data)
 	emergency := record != nil && record.Emergency != nil
 	if !carried && !emergency {
-		return false, outcome, nil
+		return false, outcome
 	}
 	short := outcome + ", which is not enough: "
-	if record == nil && !demandsRecord(p.rule) {
-		defer g.beginScan(ctx)()
-		past := history{g.cfg.Client, p.since, end}
-		approved, err := p.protocol.recount(ctx, past)
-		if !approved && err == nil {
-			err = past.checkWhole(ctx)
-		}
-		if !approved {
-			outcome = short + p.protocol.requirement()
-		}
-		return approved, outcome, err
+	if record == nil {
+		p.unrecorded = true
+		return false, short + unrecordedReason
 	}
-	if record != nil {
-		p.ApprovedBy = record.By
-	}
+	p.ApprovedBy = record.By
 	if emergency {
 		p.Emergency = record.Emergency.ID
 		outcome = fmt.Sprintf("ended by %s alone, as an emergency", p.Emergency)
@@ -42,20 +33,15 @@ func (g *Gate) confirm(ctx context.Context, p *pending, end *fsm.Record, carried
 	refusal, refused := machine.IsRefusal(p.expected().Check(record))
 	switch {
 	case !refused && p.rule.Agora.Ruled() && record.Rule == nil:
-		return false, short + "the policy leaves the number of approvals to the rule of " + p.rule.Agora.Domain + ", which has none", nil
+		return false, short + "the policy leaves the number of approvals to the rule of " + p.rule.Agora.Domain + ", which has none"
 	case !refused:
-		return true, outcome, nil
+		return true, outcome
 	case refusal.Code == approval.CodeEmergency:
-		return false, short + "the policy accepts an emergency only with `proof: {emergency: true}`", nil
+		return false, short + "the policy accepts an emergency only with `proof: {emergency: true}`"
 	case refusal.Code == approval.CodeNotApproved:
-		return false, short + p.protocol.requirement(), nil
+		return false, short + p.protocol.requirement()
 	}
-	return false, short + refusal.Message, nil
-}
-
-// demandsRecord reports whether a rule asks for more than a recount of the answers can show.
-func demandsRecord(r *policy.Rule) bool {
-	return r.Agora.Ruled() || r.Proof.Rule != "" || r.Proof.Operators > 0 || r.Proof.Passkeys
+	return false, short + refusal.Message
 }
 
 // expected is what the record of approval must show.

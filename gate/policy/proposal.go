@@ -12,7 +12,6 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -48,9 +47,10 @@ type Deliberatic struct {
 	Reviewers    []string `yaml:"reviewers"` // humans who decide when the participants do not
 }
 
-// Proposal is the kind and the body of the action by which a gate asks for the
-// decision on a call, which is a JSON object. The rule has no Then.
-func (r *Rule) Proposal(gate, title string, call json.RawMessage) (kind string, body any) {
+// BaseProposal is the part of [Rule.Proposal] that identifies a call. The keys of stored holds are made from it, so
+// it must not change. It is never sent, but it is the whole proposal of a call that was opened before clusters
+// recorded approvers.
+func (r *Rule) BaseProposal(gate, title string, call json.RawMessage) (kind string, body any) {
 	ms := r.Timeout.Milliseconds()
 	switch {
 	case r.Agora != nil:
@@ -76,12 +76,10 @@ func (r *Rule) Proposal(gate, title string, call json.RawMessage) (kind string, 
 	return string(deliberatic.KindOpen), b
 }
 
-// ProposalAt is [Rule.Proposal] for a cluster with this state-machine version. From version 3
-// on, the cluster itself counts the approvals, and each participant of a round has one vote.
-func (r *Rule) ProposalAt(version uint64, gate, title string, call json.RawMessage) (kind string, body any) {
-	if kind, body = r.Proposal(gate, title, call); version < feature.ApprovalRecords {
-		return kind, body
-	}
+// Proposal is the kind and the body of the action by which a gate asks for the decision on a call, which is a JSON
+// object. The rule has no Then. The cluster counts the approvals, and each participant of a round has one vote.
+func (r *Rule) Proposal(gate, title string, call json.RawMessage) (kind string, body any) {
+	kind, body = r.BaseProposal(gate, title, call)
 	switch b := body.(type) {
 	case agora.ProposeBody:
 		b.Quorum, b.Approvals = agora.Quorum{}, r.Agora.Approvals
@@ -114,7 +112,7 @@ func (r *Rule) prepareProposal() error {
 	case d != nil && len(d.Participants) > 0 && len(d.Participants) < deliberatic.DefaultMinimum:
 		return fmt.Errorf("a round needs %d participants", deliberatic.DefaultMinimum)
 	}
-	kind, body := r.Proposal("gate", "A call", json.RawMessage("{}"))
+	kind, body := r.BaseProposal("gate", "A call", json.RawMessage("{}"))
 	text, err := canon.Marshal(body)
 	if err != nil {
 		return err

@@ -41,7 +41,7 @@ func (s *submission) verify(ctx context.Context, t *trust, got response) (respon
 }
 
 // kept returns the action's kept answer and the proof that shows it. It asks for the proof if the response
-// has none, as the refusals of release 0.4.0.
+// has none, as when no proof was requested, or the node could not make one in time.
 func (s *submission) kept(ctx context.Context, t *trust, got response) (kept *fsm.Kept, p *proof.Proof, err error) {
 	p = got.answer.Proof
 	if got.refusal != nil {

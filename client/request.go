@@ -13,7 +13,6 @@ import (
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
@@ -29,7 +28,7 @@ import (
 // The cluster keeps the request for good. A repeat from any process writes nothing and returns the earlier request,
 // and another call under that id errs with other_call. Requests need a [Proven] client.
 func (c *Client) Request(ctx context.Context, id, tool string, arguments any, rule Rule) (*Handle, error) {
-	if err := cmp.Or(checkID(id), c.checkRequests(ctx)); err != nil {
+	if err := cmp.Or(checkID(id), c.checkVerifier()); err != nil {
 		return nil, err
 	}
 	d, err := c.draft(id, tool, arguments, rule)
@@ -48,7 +47,7 @@ func (c *Client) Request(ctx context.Context, id, tool string, arguments any, ru
 
 // GetRequest returns a request of the client's identity, whichever process or SDK has made it. It errs with not_found.
 func (c *Client) GetRequest(ctx context.Context, id string, policy Policy) (*Handle, error) {
-	if err := cmp.Or(checkID(id), c.checkRequests(ctx)); err != nil {
+	if err := cmp.Or(checkID(id), c.checkVerifier()); err != nil {
 		return nil, err
 	}
 	r, err := c.load(ctx, id, record{})
@@ -124,21 +123,6 @@ func (c *Client) checkVerifier() error {
 	return nil
 }
 
-func (c *Client) checkRequests(ctx context.Context) error {
-	if err := c.checkVerifier(); err != nil {
-		return err
-	}
-	return c.checkVersion(ctx, feature.Requests, "a request")
-}
-
-func (c *Client) checkVersion(ctx context.Context, version uint64, what string) error {
-	if supported, err := c.Supports(ctx, version); supported || err != nil {
-		return err
-	}
-	return failure(machine.CodeUnknownKind, "upgrade every node",
-		"%s needs state-machine version %d, and the cluster is below it", what, version)
-}
-
 func (c *Client) secretsKey() secret.Key { return callform.SecretsKey(c.me.key.Private()) }
 
 // draft is a call with its rule, before it is asked.
@@ -183,20 +167,10 @@ func (d draft) proposal(ulid string, earlier []takeover.Asked) (b agora.ProposeB
 	return b, err
 }
 
-// checkDraft refuses a rule that this cluster could not apply.
-func (c *Client) checkDraft(ctx context.Context, d draft) error {
-	if d.rule.StartWithin != 0 {
-		if err := c.checkVersion(ctx, feature.Lapsing, "StartWithin"); err != nil {
-			return err
-		}
-	}
-	return c.checkDomain(ctx, d.rule)
-}
-
 // propose returns the request that has the id afterwards, which another process may have opened first.
 func (c *Client) propose(ctx context.Context, d draft, earlier []takeover.Asked) (r record, err error) {
 	ulid, err := c.NewID()
-	if err := cmp.Or(err, c.checkDraft(ctx, d)); err != nil {
+	if err := cmp.Or(err, c.checkDomain(ctx, d.rule)); err != nil {
 		return r, err
 	}
 	body, err := d.proposal(ulid, earlier)
@@ -250,7 +224,7 @@ func (h *Handle) AskAgain(ctx context.Context, arguments any, rule Rule) (*Handl
 	if err != nil {
 		return nil, fromRefusal(err)
 	}
-	if err := h.c.checkDraft(ctx, d); err != nil { // before the withdrawal, which cannot be undone
+	if err := h.c.checkDomain(ctx, d.rule); err != nil { // before the withdrawal, which cannot be undone
 		return nil, err
 	}
 	if h.r.Unused() {

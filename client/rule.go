@@ -31,7 +31,6 @@ type Rule struct {
 	// Timeout is the time within which the call must be decided: an hour by default, 7 days at most.
 	Timeout time.Duration
 	// StartWithin makes the approval lapse unless the call starts within this time after the decision.
-	// It needs state-machine version 5.
 	StartWithin time.Duration
 
 	Reason  string   // tells the approvers why they are asked

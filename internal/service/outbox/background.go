@@ -18,7 +18,7 @@ func (q Queue) Due() bool {
 		return false
 	}
 	s, err := q.load()
-	return err == nil && s.hasWork() && (!s.tooOld() || s.wait() == 0)
+	return err == nil && s.hasWork()
 }
 
 // Run is the queue's one background sender. It returns at once if there is another, and otherwise when
@@ -57,7 +57,7 @@ func (s Sender) drain(ctx context.Context) (done bool) {
 	for failures := 0; failures < maxTries; pause = time.Second {
 		st, err := s.Queue.load()
 		switch {
-		case err != nil, st.tooOld() && st.wait() > 0:
+		case err != nil:
 			return false
 		case !st.hasWork():
 			return true

@@ -10,20 +10,14 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
 
-// CodeTooOld is the trouble of a queue whose cluster keeps no activity yet.
-const CodeTooOld = "no_activity"
-
 const (
 	// Interval is the time between two batches, unless there is a backlog.
-	Interval        = time.Minute
-	upgradeInterval = time.Hour // between two questions to a cluster that is too old
-	attemptTime     = 30 * time.Second
+	Interval    = time.Minute
+	attemptTime = 30 * time.Second
 
 	// A backlog takes half of the default quota of bytes, and a flush a quarter of an hour's allowance.
 	// The rest is for the calls that wait for a decision.
@@ -74,23 +68,6 @@ func (s Sender) succeeds(ctx context.Context, cluster string) bool {
 	return err == nil && shown.Genesis.Hash() == s.Queue.Cluster && shown.Genesis.Succeeds(cluster)
 }
 
-// checkVersion spares the log of a cluster that is too old the actions that it would refuse.
-func (s Sender) checkVersion(ctx context.Context, st *state) error {
-	if st.Previous != "" { // the cluster has taken a batch before
-		return nil
-	}
-	supported, err := s.Client.Supports(ctx, feature.Activity)
-	if !supported && err == nil { // with too few nodes to outvote it, that was the word of the current one
-		s.Client.Failover()
-		supported, err = s.Client.Supports(ctx, feature.Activity)
-	}
-	if supported || err != nil {
-		return err
-	}
-	return machine.Refuse(CodeTooOld, "see `deliberd upgrade`; the calls are sent after that",
-		"the cluster keeps no activity before state-machine version %d", feature.Activity)
-}
-
 // attempt sends one batch, if one is due or now is set. It returns the batch's size, and whether more is ready.
 func (s Sender) attempt(ctx context.Context, now bool) (size int, more bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, attemptTime)
@@ -105,16 +82,13 @@ func (s Sender) attempt(ctx context.Context, now bool) (size int, more bool, err
 		return 0, false, err
 	}
 	repeated := st.Pending != nil
-	if err = s.checkVersion(ctx, st); err == nil && !repeated {
+	if !repeated {
 		if err := s.prepare(st); err != nil || st.Pending == nil {
 			return 0, false, err
 		}
 	}
-	if err == nil {
-		size = len(canon.MustMarshal(st.Pending))
-		err = s.deliver(ctx, st)
-	}
-	if err != nil {
+	size = len(canon.MustMarshal(st.Pending))
+	if err = s.deliver(ctx, st); err != nil {
 		s.Client.Failover() // no single node's word holds up the next attempt
 	}
 	st.Backlog = st.Backlog || repeated && st.counted > st.Seen
@@ -142,7 +116,7 @@ func (s *state) schedule(size int, err error) {
 	} else if err != nil {
 		s.Trouble = &client.Error{Code: api.CodeInternal, Message: err.Error(), Fix: "run `deliberd hook send`"}
 	}
-	pause := s.longestWait()
+	pause := Interval
 	if err == nil && (s.Backlog || s.Pending != nil) {
 		pause = time.Second + time.Duration(size)*time.Second/backlogBytesPerSecond
 	}

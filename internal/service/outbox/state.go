@@ -104,20 +104,11 @@ func (s *state) hasWork() bool {
 
 // wait is the time until the next attempt. A time too far off is from before the clock was set back.
 func (s *state) wait() time.Duration {
-	if left := time.Until(s.NotBefore); left <= s.longestWait() {
+	if left := time.Until(s.NotBefore); left <= Interval {
 		return max(left, 0)
 	}
 	return 0
 }
-
-func (s *state) longestWait() time.Duration {
-	if s.tooOld() {
-		return upgradeInterval
-	}
-	return Interval
-}
-
-func (s *state) tooOld() bool { return s.Trouble != nil && s.Trouble.Code == CodeTooOld }
 
 // Status is what a queue has not sent.
 type Status struct {

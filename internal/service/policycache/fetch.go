@@ -10,9 +10,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/service/knownvoters"
-	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -85,9 +83,6 @@ func (s *Source) ask(ctx context.Context, c *client.Client) (*version, error) {
 	missing := machine.Refuse(CodeNoPolicy,
 		"check the name with `deliberd domain list`; `deliberd domain set` makes a record", "the domain has no record")
 	switch {
-	case outdated.Refusal(ctx, c, err, feature.Authority):
-		return nil, machine.Refuse(CodeNoPolicy, "upgrade the cluster, or name a file with --policy",
-			"a policy in the cluster needs state-machine version 4")
 	case client.CodeOf(err) == machine.CodeNotFound:
 		return nil, missing
 	case err != nil:

@@ -129,9 +129,6 @@ func (s Sending) remarks() (remarks []string) {
 	return remarks
 }
 
-// failed reports whether calls remain that the cluster could have.
-func (s Sending) failed() bool { return s.Trouble != nil && s.Trouble.Code != outbox.CodeTooOld }
-
 func (a *app) showSending(s Sending) error {
 	err := a.Show(s, func(w io.Writer) {
 		facts := []string{"audit log", s.Audit}
@@ -143,7 +140,7 @@ func (a *app) showSending(s Sending) error {
 		}
 		cli.Facts(w, facts...)
 	})
-	if err == nil && s.failed() {
+	if err == nil && s.Trouble != nil {
 		return s.Trouble
 	}
 	return err
@@ -186,7 +183,7 @@ func SendAll(ctx context.Context, shared *cli.App) {
 	var sent []string
 	send := func(flags []string) {
 		if s := sendWith(ctx, flags); s != nil {
-			if sent = append(sent, s.Audit); s.failed() {
+			if sent = append(sent, s.Audit); s.Trouble != nil {
 				shared.Warn("on this machine, " + s.remarks()[0])
 			}
 		}

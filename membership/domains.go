@@ -68,6 +68,6 @@ func (s *step) upgradeNotes(operators int, version string) ([]string, error) {
 	}
 	notes, err := claims.PreviewUpgrade()
 	return append([]string{
-		"an operator will configure, escalate, evaluate and review only for its own principals; `deliberd help older-releases#who-may-decide` lists all changes",
+		"an operator will configure, escalate, evaluate and review only for its own principals; `deliberd help upgrading#what-the-switch-changes` lists the changes",
 	}, notes...), err
 }

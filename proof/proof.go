@@ -202,7 +202,7 @@ func (t *Trust) knows(epoch uint64) bool {
 }
 
 // missingLinks is the advice when no link leads to an epoch.
-const missingLinks = "ask for a proof with all its links, as `deliberd proof get` does; proofs of a cluster migrated without its early voters begin at a checkpoint, see `deliberd help older-releases`"
+const missingLinks = "ask for a proof with all its links, as `deliberd proof get` does; proofs of a cluster migrated without its early voters begin at a checkpoint, see `deliberd help upgrading#if-early-voters-were-removed`"
 
 // Follow takes links; those of known epochs are passed over. It stops at a [Recovery] that
 // has not been accepted, with recovery_not_accepted, and at a link that contradicts a known one, with epoch_conflict.

@@ -172,7 +172,7 @@ func (x *exchange) pause(heard map[string]position) error {
 	if time.Since(x.noted) >= waitNotes {
 		x.noted = time.Now()
 		missing := slices.DeleteFunc(slices.Clone(x.voters), func(id string) bool { _, ok := heard[id]; return ok })
-		x.m.Logger.Info("the migration waits until every voter has been started with this build; see `deliberd help older-releases`", "missing", strings.Join(missing, ", "))
+		x.m.Logger.Info("the migration waits until every voter has been started with this build; see `deliberd help upgrading#from-010`", "missing", strings.Join(missing, ", "))
 	}
 	return sleep.For(x.m.ctx, askEvery)
 }
@@ -223,7 +223,7 @@ func (x *exchange) asObserver() error {
 
 // levelFix is the procedure that brings all voters to the same entry.
 const levelFix = `nothing was changed; start all voters with release 0.1.0, stop their clients, wait until "deliberd status" shows the same ` +
-	`applied index on each, stop them, and start this build again ("deliberd help older-releases")`
+	`applied index on each, stop them, and start this build again ("deliberd help upgrading#from-010")`
 
 // refusal is why this node must not migrate, given the other voters' positions, or nil.
 func (m *migration) refusal(others map[string]position) error {

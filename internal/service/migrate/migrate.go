@@ -105,7 +105,7 @@ func prepare(ctx context.Context, cfg Config) error {
 		if ctx.Err() != nil || store.IsFull(err) {
 			return err
 		}
-		return failure{machine.Refuse(CodeFailed, "nothing was changed; if the data is damaged, start the cluster with release 0.1.0, replace this node there, and migrate again (`deliberd help older-releases`)",
+		return failure{machine.Refuse(CodeFailed, "nothing was changed; if the data is damaged, start the cluster with release 0.1.0, replace this node there, and migrate again (`deliberd help upgrading#from-010`)",
 			"%s cannot be migrated from data format 1: %v", cfg.Dir, err), err}
 	}
 	if err := m.agree(); err != nil {

@@ -28,8 +28,7 @@ import (
 	"github.com/deliberd/deliberd/proof"
 )
 
-// These tests follow the procedures of docs/reference/older-releases.md and
-// docs/guide/upgrading.md with a release's own program.
+// These tests follow the procedures of docs/guide/upgrading.md with a release's own program.
 
 // lab is a cluster whose nodes run either that program or today's code.
 type lab struct {
@@ -106,13 +105,13 @@ func (l *lab) levelAndRollBack() {
 	l.cli("agent", "show", "before-1", "--as", "operator")
 }
 
-// rollback is the command that docs/reference/older-releases.md gives.
+// rollback is the command that docs/guide/upgrading.md gives.
 func (l *lab) rollback() string {
-	page, err := os.ReadFile("../../../docs/reference/older-releases.md")
+	page, err := os.ReadFile("../../../docs/guide/upgrading.md")
 	l.must(err)
 	command := regexp.MustCompile(`(?m)^if .*format-1.*$`).Find(page)
 	if command == nil {
-		l.t.Fatal("docs/reference/older-releases.md has no rollback command")
+		l.t.Fatal("docs/guide/upgrading.md has no rollback command")
 	}
 	return string(command)
 }

@@ -46,7 +46,7 @@ func (m *migration) stageFirstVoters() error {
 		return nil
 	}
 	m.Logger.Warn("too few voters of an early epoch are left to sign it: proofs begin at a checkpoint, not at the genesis, and a joining node needs a copy of "+
-		FirstVotersFile+"; see `deliberd help older-releases`", "first_epoch", m.own.First.Epoch)
+		FirstVotersFile+"; see `deliberd help upgrading#if-early-voters-were-removed`", "first_epoch", m.own.First.Epoch)
 	text, err := json.MarshalIndent(m.own.First, "", "  ")
 	if err != nil {
 		return err

@@ -318,6 +318,6 @@ func (a *app) warnOfBackup(v *backup.Verified) {
 		fmt.Fprintf(a.Err, "warning: epoch %d was opened by recovery %s, signed by %s\n", r.Epoch, r.Hash, cli.Visible(r.Signers()))
 	}
 	if v.First != nil {
-		fmt.Fprintf(a.Err, "warning: the signatures start from the voters of epoch %d, not from the genesis (`deliberd help older-releases`)\n", v.First.Epoch)
+		fmt.Fprintf(a.Err, "warning: the signatures start from the voters of epoch %d, not from the genesis (`deliberd help upgrading#if-early-voters-were-removed`)\n", v.First.Epoch)
 	}
 }

@@ -99,7 +99,7 @@ a path to a checkpoint of the current voters.`,
 					return err
 				}
 				if view, err := attest.ReadView(p.Leaf.Note); err == nil && under == "" && uint64(len(p.Links))+foundersEpoch(p) < view.Epoch {
-					fmt.Fprintln(a.Err, `this cluster's proofs begin at a checkpoint, not at the genesis: use "deliberd proof note" and --under ("deliberd help older-releases")`)
+					fmt.Fprintln(a.Err, `this cluster's proofs begin at a checkpoint, not at the genesis: use "deliberd proof note" and --under ("deliberd help upgrading#if-early-voters-were-removed")`)
 				}
 				if out == "" {
 					return a.ExportDocument(p.Encode())

@@ -55,7 +55,6 @@ func Files(repository fs.FS, program Program) ([]File, error) {
 		page("methods.md", func(string) (string, error) { return methodTables(methods, program.Commands), nil }),
 		page("errors.md", func(old string) (string, error) { return errorTable(repository, old) }),
 		page("configuration.md", func(string) (string, error) { return settingTable(), nil }),
-		withBlock("CHANGELOG.md", func(string) (string, error) { return conflictTable(repository) }),
 		page("mcp.md", func(string) (string, error) { return toolTable() }),
 		page("a2a.md", func(string) (string, error) { return messageTable() }),
 		{"sdk/python/src/deliberd/types.py", func(string) (string, error) { return pythonTypes(calls, events) }},

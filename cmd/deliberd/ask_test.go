@@ -55,7 +55,7 @@ func askEnv(t *testing.T, s *modeltest.Server) []string {
 func TestTheCommandsOfTheAskGuideWork(t *testing.T) {
 	t.Parallel()
 	const page = "docs/guide/ask.md"
-	out := followWith(t, askEnv(t, modelServer(t)), page)
+	out := followIn(t, func(t *testing.T) []string { return askEnv(t, modelServer(t)) }, page)
 	text, err := os.ReadFile(filepath.Join(repository, page))
 	if err != nil {
 		t.Fatal(err)

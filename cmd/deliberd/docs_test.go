@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -51,26 +50,46 @@ func follow(t *testing.T, docs ...string) string {
 // followWith is follow with further environment variables.
 func followWith(t *testing.T, env []string, docs ...string) string {
 	t.Helper()
+	return followIn(t, func(*testing.T) []string { return env }, docs...)
+}
+
+// followIn is followWith for variables that name something that the commands change, such as a home directory.
+// If the last release's guide has other commands, those run too, in an environment of their own.
+func followIn(t *testing.T, environment func(*testing.T) []string, docs ...string) string {
+	t.Helper()
 	testmode.E2E(t)
-	var blocks [][][]byte
+	var current, released string
 	for _, doc := range docs {
-		text, err := os.ReadFile("../../" + doc)
-		if err != nil {
-			t.Fatal(err)
-		}
-		found := shellBlock.FindAllSubmatch(text, -1)
-		if len(found) == 0 {
-			t.Fatalf("%s has no block of commands", doc)
-		}
-		blocks = append(blocks, found...)
+		current += commandsOf(t, doc)
+		released += commandsOf(t, asReleased(doc))
 	}
-	var script bytes.Buffer
-	script.WriteString(preamble)
-	for _, b := range blocks {
-		script.Write(b[1])
+	if released != current {
+		t.Run("as released", func(t *testing.T) { runCommands(t, environment(t), released) })
 	}
+	return runCommands(t, environment(t), current)
+}
+
+// commandsOf joins the blocks of commands in a document.
+func commandsOf(t *testing.T, doc string) (commands string) {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(repository, doc))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, block := range shellBlock.FindAllSubmatch(text, -1) {
+		commands += string(block[1])
+	}
+	if commands == "" {
+		t.Fatalf("%s has no block of commands", doc)
+	}
+	return commands
+}
+
+// runCommands returns the output of a script, all of whose commands must succeed.
+func runCommands(t *testing.T, env []string, script string) string {
+	t.Helper()
 	for _, tool := range []string{"curl", "jq"} {
-		if _, err := exec.LookPath(tool); err != nil && strings.Contains(script.String(), tool+" ") {
+		if _, err := exec.LookPath(tool); err != nil && strings.Contains(script, tool+" ") {
 			t.Skipf("the commands use %s", tool)
 		}
 	}
@@ -101,7 +120,7 @@ func followWith(t *testing.T, env []string, docs ...string) string {
 		"go build -o deliberd ./cmd/deliberd", "ln -sf "+bin+" deliberd", // linked once for all documents
 		"NODE=http://127.0.0.1:7700\n", "NODE=$(grep -o 'http://[0-9.:]*' lab/deliberd.yaml | head -1)\n",
 		"127.0.0.1:7700", "127.0.0.1:0", "./deliberd ", "./deliberd --timeout 2m ", " examples/", " "+root+"/examples/",
-	).Replace(withExamplesBuilt(t, script.String()))
+	).Replace(withExamplesBuilt(t, preamble+script))
 	ctx, cancel := context.WithTimeout(context.Background(), 8*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", commands)

@@ -15,7 +15,8 @@ func TestInTheReviewGuideOneModelWithEvidenceBeatsTwoWithout(t *testing.T) {
 	const page = "docs/guide/review.md"
 	invents := modeltest.Always(modeltest.Say(`{"answer": "yes", "reasons": "Line 88 covers it.", "quotes": ["free_from=49"]}`))
 	reads := modeltest.Always(modeltest.Say(`{"answer": "no", "reasons": "A total of 50 now pays.", "quotes": ["if [ \"$1\" -gt 50 ]"]}`))
-	out := followWith(t, askEnv(t, modeltest.New(t, modeltest.Models{"llama3.2": invents, "qwen3": reads, "gemma3": invents})), page)
+	models := modeltest.New(t, modeltest.Models{"llama3.2": invents, "qwen3": reads, "gemma3": invents})
+	out := followIn(t, func(t *testing.T) []string { return askEnv(t, models) }, page)
 	text, err := os.ReadFile(filepath.Join(repository, page))
 	if err != nil {
 		t.Fatal(err)

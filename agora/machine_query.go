@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/listing"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
@@ -257,8 +256,5 @@ func (s *step) ask(principal, id, index string) (machine.Ask, error) {
 	if ask.Call = toolcall.Row(action, r.Proposal.ProposerID, r.Held); ask.Call != nil {
 		ask.Call.StartWithinMS = r.StartWithinMS
 	}
-	if s.Version >= feature.RoundIDs {
-		ask.Context, err = s.contextInBothForms(r, c)
-	}
-	return ask, err
+	return ask, nil
 }

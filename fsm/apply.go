@@ -385,7 +385,7 @@ func (r *run) apply(tx *overlay, h handler, it *prepared) (json.RawMessage, erro
 	it.decode(r.f, h.kind)
 	body, err := it.body, it.bodyErr
 	older := r.version < Version && h.kind.ChangedAfter(r.version) || r.version < feature.UnicodeDomains && mayHaveOtherDomain(it.action().Body, err)
-	if older || err != nil && h.kind.Deprecated != nil { // decoding ahead did not know the version
+	if older || err != nil && h.kind.Former != nil { // decoding ahead did not know the version
 		body, err = h.kind.DecodeAt(r.version, it.action().Body)
 	}
 	if err != nil {

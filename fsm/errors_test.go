@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
@@ -26,12 +27,14 @@ func TestAnErrorOfTheStoreIsNeverAnAnswer(t *testing.T) {
 	entry := r.entry(r.action("ann", "a.add", add{N: 17, ClearAt: r.now + 1}), r.add(2), r.action("ann", "a.fail", fail{N: 1}), r.action("eve", "a.add", add{N: 1}))
 	known := r.prepare(entry)
 	fill := map[string]func(machine.Tx) error{"a": func(tx machine.Tx) error { return write(tx, "sum", 1) }}
+	waiting, err := sign.Read(r.add(3))
+	if err != nil {
+		t.Fatal(err)
+	}
 	ignore := func(_ any, err error) error { return err }
 	for what, do := range map[string]func(machine.Tx) error{
-		"init": func(tx machine.Tx) error { return r.machine().Init(tx, cluster, before, fill) },
-		"check": func(tx machine.Tx) error {
-			return r.f.Check(tx, machine.Action{Kind: "a.add", Actor: "ann", Body: []byte(`{"n":1}`)})
-		},
+		"init":        func(tx machine.Tx) error { return r.machine().Init(tx, cluster, before, fill) },
+		"admit":       func(tx machine.Tx) error { return ignore(r.f.Admit(tx, waiting, fsm.Admission{Early: r.now})) },
 		"apply":       func(tx machine.Tx) error { return ignore(r.machine().Apply(tx, fsm.Decode(entry))) },
 		"prepare":     func(tx machine.Tx) error { return r.f.FindKeys(tx, known) },
 		"query":       func(tx machine.Tx) error { return ignore(r.f.Query(tx, "a.sum", "ann", nil)) },

@@ -72,13 +72,12 @@ type FSM struct {
 type handler struct {
 	machine int
 	kind    machine.Kind
-	former  bool // under a deprecated name
+	former  bool // under a former name
 }
 
 type question struct {
 	machine int
 	query   machine.Query
-	former  bool // under a deprecated name
 }
 
 // New checks the assembly: distinct names, kinds and queries, each named after its machine.

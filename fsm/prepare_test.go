@@ -74,11 +74,7 @@ func TestCheckingAnActionForeseesWhatApplyRefuses(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := ""
-		a := read.Action()
-		refused := r.f.Authenticate(r.tx, a.Actor, a.KID, func(key sign.PublicKey) error { _, err := read.Verify(key); return err })
-		if refused == nil {
-			refused = r.f.Check(r.tx, a)
-		}
+		_, refused := r.f.Admit(r.tx, read, fsm.Admission{})
 		if refusal, ok := machine.IsRefusal(refused); ok {
 			got = refusal.Code
 		}

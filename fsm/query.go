@@ -27,9 +27,7 @@ func (f *FSM) Kinds() []machine.Kind {
 func (f *FSM) Queries() []machine.Query {
 	out := make([]machine.Query, 0, len(f.queries))
 	for _, q := range f.queries { // order: sorted below
-		if !q.former {
-			out = append(out, q.query)
-		}
+		out = append(out, q.query)
 	}
 	slices.SortFunc(out, func(a, b machine.Query) int { return strings.Compare(a.Name, b.Name) })
 	return out

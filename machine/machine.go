@@ -36,9 +36,9 @@ type Kind struct {
 	// Decode reads a body that has passed package canon's checks. It errs with
 	// a [*Refusal].
 	Decode func(body json.RawMessage) (any, error)
-	// Deprecated is the form that an earlier release gave the kind, under the
-	// same name or a former one; nil: there is none. See [Table.Deprecated].
-	Deprecated *Kind
+	// Former is the form that an earlier release gave the kind, under the
+	// same name or a former one; nil: there is none. See [Table.Former].
+	Former *Kind
 
 	schemaAt func(version uint64) *schema.Schema // the body's schema in a version; may be nil
 }
@@ -56,8 +56,6 @@ type Query struct {
 	// reader. It errs with a [*Refusal] on bad parameters, and soon after tx errs
 	// because the reader has left: see [Step.Interrupted].
 	Run func(tx Tx, ctx Ctx, principal string, params json.RawMessage) (any, error)
-	// Deprecated is as [Kind.Deprecated]. Under the same name, Run takes that form too.
-	Deprecated *Query
 }
 
 // Tx is one machine's own keys. A returned or passed slice belongs to the Tx

@@ -8,7 +8,7 @@ import (
 	"github.com/deliberd/deliberd/machine/schema"
 )
 
-// Method is a declared action or query, without its deprecated form. It builds its
+// Method is a declared action or query, without its former form. It builds its
 // schema on first use, which suits a short-lived program that needs few methods.
 // [Base.Methods] lists them.
 type Method struct {

@@ -24,7 +24,7 @@ type Table[S any] struct {
 	apply   map[string]func(S, any) (any, error)
 	queries []func() Query
 	answer  map[string]func(S, json.RawMessage) (any, error)
-	earlier *Table[S] // the deprecated forms; nil: none
+	earlier *Table[S] // the former forms; nil: none
 }
 
 // NewTable makes the table of the machine with this name.
@@ -110,7 +110,7 @@ func (b Base[S]) Kinds() []Kind {
 	for _, build := range b.table.actions {
 		k := build()
 		if b.table.earlier != nil {
-			k.Deprecated = b.table.deprecatedKind(k.Name)
+			k.Former = b.table.formerKind(k.Name)
 		}
 		out = append(out, k)
 	}
@@ -121,14 +121,14 @@ func (b Base[S]) Kinds() []Kind {
 func (b Base[S]) Queries() []Query {
 	out := make([]Query, len(b.table.queries))
 	for i, build := range b.table.queries {
-		out[i] = b.withDeprecated(b.runnable(b.table, build()))
+		out[i] = b.runnable(build())
 	}
 	return out
 }
 
-// runnable gives a query of a table its Run.
-func (b Base[S]) runnable(t *Table[S], q Query) Query {
-	answer := t.answer[q.Name]
+// runnable gives a query its Run.
+func (b Base[S]) runnable(q Query) Query {
+	answer := b.table.answer[q.Name]
 	q.Run = func(tx Tx, ctx Ctx, reader string, params json.RawMessage) (any, error) {
 		return answer(b.begin(&Step{Tx: tx, Ctx: ctx, Actor: reader}), params)
 	}
@@ -139,7 +139,7 @@ func (b Base[S]) runnable(t *Table[S], q Query) Query {
 func (b Base[S]) Apply(tx Tx, ctx Ctx, c Call) (any, []Event, error) {
 	a := c.Action()
 	apply, body := b.table.apply[a.Kind], c.Body
-	if old, ok := body.(deprecatedBody); ok {
+	if old, ok := body.(formerBody); ok {
 		apply, body = b.table.earlier.apply[a.Kind], old.body
 	}
 	if apply == nil {

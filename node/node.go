@@ -20,10 +20,6 @@ import (
 	"github.com/deliberd/deliberd/store"
 )
 
-// Version is the version of the first release. The version of the running build is in
-// [Node.Status].
-const Version = "0.1.0"
-
 // Node is a running node. Its methods are safe for concurrent use.
 type Node struct {
 	cfg     Config

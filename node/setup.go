@@ -22,8 +22,6 @@ type Keys struct {
 	PBFT     sign.Key `json:"pbft"`
 	Attest   string   `json:"attest"` // x of the first attestation key
 	uses
-
-	unsavedAttest []byte // seed of Attest, for keys that NewKeys made without a directory
 }
 
 type uses datadir.Uses
@@ -38,10 +36,6 @@ func (k Keys) stored() datadir.Keys {
 
 // ID is the node's peer id.
 func (k Keys) ID() string { return k.stored().ID() }
-
-// Save writes fresh keys into a data directory, which is made if missing. It never
-// replaces keys: that would take the node's identity away.
-func (k Keys) Save(dir string) error { return k.stored().Save(dir, k.unsavedAttest) }
 
 // LoadKeys reads a data folder's keys. It errs with fs.ErrNotExist when there
 // are none, and refuses a data format that is newer than this build.

@@ -7,6 +7,8 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -77,25 +79,7 @@ type Inspector interface {
 }
 
 // Outcome is what one entry came to.
-type Outcome struct {
-	Seq     uint64 // the entry's number
-	Stamp   machine.Stamp
-	Answers [][]byte // one per action, in order; opaque here
-	Settled bool     // something that had fallen due was done; more may be left
-	Events  any      // for OnApplied; opaque here
-	Dump    bool     // all voters copy the state as it is after this entry: see [Prover]
-	// BeforeStoring, unless nil, must succeed before the entry's changes are written to disk.
-	BeforeStoring func() error
-	// Unpaid has the positions of the actions that no quota has paid for, each with its refusal,
-	// or nil if it only repeats an earlier action. They count against the leader.
-	Unpaid map[int]error
-	// Deferred has the positions of the actions that the entry had no work left for; they still
-	// wait to be ordered. They are Unpaid too.
-	Deferred []int
-	// Index and Term are the entry's place in the log of its Raft group; raftpath fills them in.
-	// An entry that was fetched from a peer has Seq+1 and 1.
-	Index, Term uint64
-}
+type Outcome = apply.Outcome
 
 // Encode writes an entry: see package fsm.
 type Encode func(generation, epoch uint64, stamp machine.Stamp, actions [][]byte) []byte
@@ -241,15 +225,7 @@ type Status struct {
 }
 
 // Progress is how far a catch-up is.
-type Progress struct {
-	From    string // peer id
-	Bytes   int64  // state fetched
-	Of      int64  // upper bound of its size; 0 unknown
-	Index   uint64 // position reached, as in [Head]
-	Target  uint64 // position that the peer last reported
-	Done    bool
-	Elapsed time.Duration
-}
+type Progress = catchup.Progress
 
 // Head is a state's position. Index is one more than the number of its last entry, and so
 // the same on all nodes; in data format 2 it was that entry's index in Raft's log. The

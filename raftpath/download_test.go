@@ -111,9 +111,7 @@ func endless() func(*p2p.Stream) error {
 var streamStart = dataFrame([]byte("deliberd/state/1\n"))
 
 func (p *Path) fetchFrom(ctx context.Context, peer string, stop func(Progress) bool) error {
-	return p.fetcher.FetchSource(ctx, catchup.Source{Peer: peer}, func(s catchup.Progress) bool {
-		return stop(Progress(s))
-	})
+	return p.fetcher.FetchSource(ctx, catchup.Source{Peer: peer}, stop)
 }
 
 func untilLevel(p Progress) bool { return p.Done }
@@ -135,7 +133,7 @@ func TestAStateWithoutEndIsTakenOnlyUpToItsSignedSize(t *testing.T) {
 		"without a signed size": {[][]byte{header(1<<40, "signed")}, "", 0},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
-		x.path.cfg.OnProgress = func(p Progress) {
+		x.path.fetcher.OnProgress = func(p Progress) {
 			if p.Bytes > test.most {
 				cancel()
 			}
@@ -149,7 +147,7 @@ func TestAStateWithoutEndIsTakenOnlyUpToItsSignedSize(t *testing.T) {
 	if left, err := filepath.Glob(filepath.Join(x.path.dumps.Dir, "*")); err != nil || len(left) > 0 || x.entries() != 1 {
 		t.Errorf("%d entries, and the files %v: %v", x.entries(), left, err)
 	}
-	x.path.cfg.OnProgress = nil
+	x.path.fetcher.OnProgress = nil
 	if err := x.path.fetchFrom(t.Context(), c.sending(o.frames(), silence), untilLevel); err != nil || x.entries() != 9 {
 		t.Errorf("the true state: %d entries, %v", x.entries(), err)
 	}
@@ -166,7 +164,7 @@ func TestAStateWithAnotherHashIsNotParsed(t *testing.T) {
 func TestANodeAppliesAndWritesDuringADownloadAndEndsOneThatIsOvertaken(t *testing.T) {
 	c, x, o := downloading(t)
 	begun, resume, ended := make(chan struct{}, 1), make(chan struct{}), make(chan error, 1)
-	x.path.cfg.OnProgress = func(Progress) { begun <- struct{}{} }
+	x.path.fetcher.OnProgress = func(Progress) { begun <- struct{}{} }
 	peer := c.sending(append(o.frames()[:2], streamStart), func(s *p2p.Stream) error {
 		<-resume
 		return errors.Join(s.Send(dataFrame([]byte{1})), silence(s))
@@ -218,7 +216,7 @@ func TestAVoterEndsItsDownloadAndTakesWritesWhenALeaderIsBack(t *testing.T) {
 func TestAStateWithoutASignedSizeIsTheLastResort(t *testing.T) {
 	c, x, o := downloading(t)
 	var from []string
-	x.path.cfg.OnProgress = func(p Progress) { from = append(from, p.From) }
+	x.path.fetcher.OnProgress = func(p Progress) { from = append(from, p.From) }
 	liar := c.sending([][]byte{wire.StateHeader{Size: 1 << 20, Seq: 9, Proof: []byte("signed")}.Encode(), streamStart},
 		endless())
 	honest := c.sending(o.frames(), silence)
@@ -231,7 +229,7 @@ func TestAStateWithoutASignedSizeIsTheLastResort(t *testing.T) {
 func TestAPeerOfTheLastReleaseIsAskedInItsVersionAndTheSmallestOfferComesFirst(t *testing.T) {
 	c, x, o := downloading(t)
 	var from []string
-	x.path.cfg.OnProgress = func(p Progress) { from = append(from, p.From) }
+	x.path.fetcher.OnProgress = func(p Progress) { from = append(from, p.From) }
 	liar, old := c.sending([][]byte{wire.StateHeader{Size: 1 << 20, Seq: 9, Proof: []byte("signed")}.Encode(),
 		streamStart}, endless()), c.add()
 	old.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {

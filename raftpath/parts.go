@@ -43,8 +43,8 @@ func (p *Path) connectState() {
 	}
 	p.dumps = &dumps.Set{Store: cfg.Store, Prover: cfg.Prover, Tasks: p.tasks, Log: p.log, MakesDumps: p.makesDumps}
 	hooks := apply.Hooks{
-		OnStaged:      func(o []apply.Outcome) { reportOutcomes(cfg.OnStaged, o) },
-		OnApplied:     func(o []apply.Outcome) { reportOutcomes(cfg.OnApplied, o) },
+		OnStaged:      cfg.OnStaged,
+		OnApplied:     cfg.OnApplied,
 		OnFinal:       view.onFinal,
 		OnRevoking:    cfg.OnRevoking,
 		OnRevoked:     cfg.OnRevoked,
@@ -55,7 +55,6 @@ func (p *Path) connectState() {
 	p.state = &apply.State{
 		Store:       cfg.Store,
 		Applier:     cfg.Applier,
-		ApplyEntry:  view.applyEntry,
 		Inspector:   p.inspector,
 		Tasks:       p.tasks,
 		Log:         p.log,
@@ -117,7 +116,7 @@ func (p *Path) connectCatchUp() {
 		Log:          p.log,
 		Members:      cfg.Members,
 		Ticker:       cfg.Ticker,
-		OnProgress:   view.onProgress,
+		OnProgress:   cfg.OnProgress,
 		OnReplaced:   cfg.OnReplaced,
 		OnRevoked:    cfg.OnRevoked,
 		RPC:          cfg.Timing.RPC,

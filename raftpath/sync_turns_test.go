@@ -54,7 +54,7 @@ func TestOnlyMoreThanFVotersLengthenTheTurns(t *testing.T) {
 	lacking.Store(0)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	x.path.cfg.OnProgress = func(s Progress) {
+	x.path.fetcher.OnProgress = func(s Progress) {
 		if s.Done {
 			cancel()
 		}

@@ -64,7 +64,9 @@ func (v nodeView) onFinal(outcomes []apply.Outcome) {
 	if x := v.p.running(); x != nil && x.lead.Waiting() > 0 {
 		x.lead.Rouse()
 	}
-	reportOutcomes(v.p.cfg.OnFinal, outcomes)
+	if v.p.cfg.OnFinal != nil {
+		v.p.cfg.OnFinal(outcomes)
+	}
 }
 
 // These methods complete runOwner.

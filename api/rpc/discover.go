@@ -44,8 +44,6 @@ type methodInfo struct {
 	Result         param    `json:"result"`
 	Auth           auth     `json:"x-auth"`
 	By             []string `json:"x-by,omitempty"` // kinds of principal that may send the action
-	Deprecated     bool     `json:"deprecated,omitempty"`
-	DeprecatedForm *form    `json:"x-deprecated-form,omitempty"`
 }
 
 type param struct {
@@ -60,15 +58,9 @@ func (h *Handler) describe() (func() (json.RawMessage, error), error) {
 	doc := document{OpenRPC: "1.3.2", Info: info{Title: "deliberd", Version: "1"}, Methods: []methodInfo{}}
 	for _, q := range h.cfg.Backend.Queries() {
 		doc.add(describeQuery(q))
-		if q.Deprecated != nil {
-			doc.addDeprecated(describeQuery(*q.Deprecated))
-		}
 	}
 	for _, o := range h.own() {
 		doc.add(describeOwn(o))
-	}
-	for _, o := range h.formerOwn() {
-		doc.addDeprecated(describeOwn(o))
 	}
 	if doc.err != nil {
 		return nil, doc.err
@@ -81,9 +73,6 @@ func (h *Handler) describe() (func() (json.RawMessage, error), error) {
 func (d *document) render(kinds []machine.Kind) (json.RawMessage, error) {
 	for _, k := range kinds {
 		d.add(describeKind(k), nil)
-		if k.Deprecated != nil {
-			d.addDeprecated(describeKind(*k.Deprecated), nil)
-		}
 	}
 	for i := range d.Methods {
 		d.Methods[i].ParamStructure = "by-name"

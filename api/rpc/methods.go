@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"math"
 	"reflect"
-	"slices"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
@@ -32,17 +31,17 @@ func (h *Handler) register() error {
 		h.methods[name] = m
 		return nil
 	}
-	for _, k := range withFormerKinds(h.cfg.Backend.Kinds()) {
+	for _, k := range h.cfg.Backend.Kinds() {
 		if err := add(k.Name, func(ctx context.Context, c call) (any, error) { return h.submit(ctx, c, k.Binding) }); err != nil {
 			return err
 		}
 	}
-	for _, q := range withFormerQueries(h.cfg.Backend.Queries()) {
+	for _, q := range h.cfg.Backend.Queries() {
 		if err := add(q.Name, h.query); err != nil {
 			return err
 		}
 	}
-	for _, own := range slices.Concat(h.own(), h.formerOwn(), retired) {
+	for _, own := range h.own() {
 		if err := add(own.name, own.run); err != nil {
 			return err
 		}

@@ -422,7 +422,7 @@ func TestDiscoverListsEveryMethodWithASchemaThatStandsAlone(t *testing.T) {
 	for _, m := range doc.Methods {
 		names = append(names, m.Name)
 	}
-	if got := strings.Join(names, " "); got != "acp.get acp.submit agent.inbox cluster.guilt cluster.peers cluster.status log.activity node.check_policy node.guilt node.peers node.proof node.resign node.status rpc.discover" {
+	if got := strings.Join(names, " "); got != "acp.get acp.submit agent.inbox log.activity node.check_policy node.guilt node.peers node.proof node.resign node.status rpc.discover" {
 		t.Errorf("%s", got)
 	}
 	get := doc.Methods[0]

@@ -250,7 +250,8 @@ func TestWhatCannotBeSentIsWrongUsage(t *testing.T) {
 		"agora propose --action {} --quorum 1", "agora propose --action {} --voters ada --domain deploy --quorum 1", "agora veto x", "agora dissents --round a --agent b",
 		"agent grant bob x --authority 0.9", "agent revoke bob", "round position " + r1, "round evidence " + r1 + " " + a1, "round open x --tau 11", "round open x --task nonsense",
 		"round position " + r1 + " --answer a --text @missing", "round confirm " + r1 + " --answer a --reject", "round outcome " + r1 + " --result " + a1, "agent inbox --wait 2m",
-		"round review " + r1 + " --none --winner " + a1, "webhook add https://a.example --pulse --types deliberatic.decided",
+		"round review " + r1, "round review " + r1 + " --none --winner " + a1,
+		"webhook add https://a.example --pulse --types deliberatic.decided",
 	} {
 		s.fails(cli.ExitUsage, "usage", strings.Fields(line)...)
 	}

@@ -83,7 +83,7 @@ func TestEveryLazyPatternCompiles(t *testing.T) {
 	}
 }
 
-// Kinds and Queries panic on a wrong declaration, also of a deprecated form.
+// Kinds and Queries panic on a wrong declaration, also of a former form.
 func TestEveryDeclaredMethodHasItsSchemas(t *testing.T) {
 	methods := standard.Methods()
 	check := func(name string, action bool, schema, result json.RawMessage) {

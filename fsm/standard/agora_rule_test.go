@@ -262,11 +262,11 @@ func TestOnlyTheReadersOfARestrictedRoundLearnAnythingOfIt(t *testing.T) {
 		query  string
 		params object
 	}{
-		{"agora.get", object{"roundId": id}}, {"agora.get", object{"roundId": "r"}}, {"agora.get", object{"round_id": "r"}},
+		{"agora.get", object{"roundId": id}}, {"agora.get", object{"roundId": "r"}},
 		{"agora.list", object{}}, {"agora.list", object{"newest": true, "text": "nightjar"}},
-		{"agora.list", object{"outcome": "rejected"}}, {"agora.list", object{"status": "rejected"}},
+		{"agora.list", object{"outcome": "rejected"}}, {"agora.list", object{"status": "resolved"}},
 		{"agora.dissents", object{}}, {"agora.dissents", object{"agentId": "ada"}}, {"agora.dissents", object{"roundId": id}},
-		{"agora.dissents", object{"agent_id": "ada"}}, {"agora.dissents", object{"round_id": "r"}},
+		{"agora.dissents", object{"roundId": "r"}},
 	}
 	readers := []string{"author", "dee", "ada", "ben", "op", "b"}
 	for _, reader := range append(readers, "amy", "zoe", "z") {

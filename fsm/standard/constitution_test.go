@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -16,10 +15,7 @@ func TestADoorReadsAConstitutionBeforeItIsOrdered(t *testing.T) {
 		"name: x\nversion: 1\nrule: y": "line 3, column 1",
 		"name: x\nversion: 0\n":        "line 2, column 10",
 	} {
-		err := w.store.View(func(tx machine.Tx) error {
-			//lint:ignore SA1019 released programs still call it
-			return w.f.Check(tx, machine.Action{Kind: string(deliberatic.KindRatify), Actor: "op", Body: canon.MustMarshal(deliberatic.RatifyBody{Text: text})})
-		})
+		err := w.admit(w.action("op", string(deliberatic.KindRatify), deliberatic.RatifyBody{Text: text}))
 		if refusal, refused := machine.IsRefusal(err); refused != (want != "") || refused && !strings.Contains(refusal.Message, want) {
 			t.Errorf("%q: %v", text, err)
 		}

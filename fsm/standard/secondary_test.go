@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -51,9 +50,7 @@ func TestApplyHoldsADelegationToItsScopeAndTime(t *testing.T) {
 	}
 	outside := w.action("author", "registry.rotate", rotate)
 	want(registry.CodeOutOfScope, 0, outside)
-	a, _ := sign.Decode(outside)
-	//lint:ignore SA1019 released programs still call it
-	if r, ok := machine.IsRefusal(w.store.View(func(tx machine.Tx) error { return w.f.Check(tx, a) })); !ok || r.Code != registry.CodeOutOfScope {
+	if r, ok := machine.IsRefusal(w.admit(outside)); !ok || r.Code != registry.CodeOutOfScope {
 		t.Errorf("admission says %v", r)
 	}
 	want(machine.CodeRevoked, 11*time.Minute, w.action("author", "agora.vote", vote))

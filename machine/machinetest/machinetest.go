@@ -235,9 +235,9 @@ func (b *Bench) Do(actor string, of, body any) (json.RawMessage, error) {
 		b.T.Fatal(err)
 	}
 	k := b.kind(kind)
-	if k.Deprecated != nil && k.Deprecated.Name == kind {
+	if k.Former != nil && k.Former.Name == kind {
 		if _, err := k.Decode(action.Body); err != nil {
-			k = *k.Deprecated
+			k = *k.Former
 		}
 	}
 	b.fits("the answer of "+kind, k.Result, out)
@@ -276,7 +276,7 @@ func (b *Bench) kind(name string) machine.Kind {
 		if k.Name == name {
 			return k
 		}
-		if old := k.Deprecated; old != nil && old.Name == name && old.Since <= b.Version {
+		if old := k.Former; old != nil && old.Name == name && old.Since <= b.Version {
 			return *old
 		}
 	}
@@ -410,11 +410,6 @@ func (b *Bench) Query(query any, principal string, params, v any) error {
 		text, err := canon.Marshal(params)
 		if err != nil {
 			b.T.Fatal(err)
-		}
-		if q.Deprecated != nil && q.Deprecated.Name == name {
-			if _, err := q.Decode(text); err != nil {
-				q.Result = q.Deprecated.Result
-			}
 		}
 		b.faults(name, func(tx machine.Tx, ctx machine.Ctx) error {
 			_, err := q.Run(tx, ctx, principal, text)

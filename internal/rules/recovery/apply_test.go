@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/recovery"
@@ -49,8 +50,8 @@ func TestTheRecordOpensTheNextEpochUnderEveryVersionButCannotBeSubmitted(t *test
 		w := newWorld(t, version, "a", "a", "c", "d")
 		w.do("a", membership.KindRemove, membership.Remove{Node: w.node(3)})
 		r := w.signed(w.reports(0, 1))
-		//lint:ignore SA1019 released programs still call it
-		w.refused(code, w.fsm.Check(w.tx, must(sign.Decode(must(r.Action())))))
+		_, err := w.fsm.Admit(w.tx, must(sign.Read(must(r.Action()))), fsm.Admission{})
+		w.refused(code, err)
 		must(w.recover(r))
 		w.opened(r)
 		w.do(w.node(0), membership.KindAnnounce, membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}}) // resumes pending changes

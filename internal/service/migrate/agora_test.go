@@ -11,11 +11,8 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/agora"
-	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
-	"github.com/deliberd/deliberd/store"
 )
 
 // tabbedLines reads the fields of each line that is no comment.
@@ -100,14 +97,15 @@ func TestAnOldRoundKeepsItsIDWhenOthersUseItToo(t *testing.T) {
 		t.Errorf("a vote by the old id: got %s, want the round p/untouched", got)
 	}
 	for id, want := range map[string]string{"untouched": "p", "ops/deploy": "team/p"} {
-		var got struct {
-			Proposer string `json:"proposer_id"`
-		}
-		if err := b.Query(agora.QueryGet, "a", map[string]string{"round_id": id}, &got); err != nil || got.Proposer != want {
-			t.Errorf("round %s: got the proposer %q, %v; want %s", id, got.Proposer, err, want)
-		}
-		if name, err := b.Tx.Get([]byte("f/" + id)); err != nil || !strings.HasPrefix(string(name), want+"/") {
+		b.Must("a", "agora.vote", map[string]string{"round_id": id, "choice": "no", "reason": "by its old id"})
+		name, err := b.Tx.Get([]byte("f/" + id))
+		if err != nil || !strings.HasPrefix(string(name), want+"/") {
 			t.Errorf("round %s: got the name %q, %v; want one of %s", id, name, err, want)
+		}
+		var got agora.View
+		err = b.Query(agora.QueryGet, "a", agora.GetParams{RoundID: string(name)}, &got)
+		if err != nil || got.ProposerID != want || got.Votes["a"].Reason != "by its old id" {
+			t.Errorf("round %s: got %+v, %v; want the round of %s with the vote", id, got, err, want)
 		}
 	}
 }
@@ -157,40 +155,5 @@ func TestConvertingAgoraRefusesKeysThatItCannotAccountFor(t *testing.T) {
 		if err := convertAgora(old, machinetest.Mem{}); err == nil {
 			t.Errorf("with %q under %q: got no error, want one", value, key)
 		}
-	}
-}
-
-func TestTheConvertedAgoraOfAFrozenNodeAnswersAsItsReleaseDid(t *testing.T) {
-	t.Parallel()
-	dir := releases.Unpack(t, releases.First, "one")
-	record, err := releases.ReadRecord(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := store.Open(dir + "/" + record.Nodes[0].Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer s.Close()
-	old := machinetest.Mem{}
-	if err := s.View(func(tx machine.Tx) error {
-		return machine.Each(tx, "magora\x00", "", func(key string, value []byte) (bool, error) { return true, old.Put([]byte(key), value) })
-	}); err != nil {
-		t.Fatal(err)
-	}
-	b, compared := convertedAgora(t, old), 0
-	for _, q := range record.Queries {
-		if q.Method != "agora.get" && q.Method != "agora.dissents" || q.Refusal != "" {
-			continue
-		}
-		var got json.RawMessage
-		want, _ := canon.Canonicalize(q.Result)
-		if err := b.Query(q.Method, q.As, q.Params, &got); err != nil || string(got) != string(want) {
-			t.Errorf("%s %s\n got %s, %v\nwant %s", q.Method, q.Params, got, err, want)
-		}
-		compared++
-	}
-	if compared < 6 {
-		t.Errorf("compared %d answers, want one for each of 6 rounds at least", compared)
 	}
 }

@@ -65,10 +65,6 @@ type Verifier struct {
 	// bad_signature or revoked.
 	Authenticate func(ctx context.Context, actor, kid string, verify func(sign.PublicKey) error) error
 	Now          func() time.Time
-	// Key finds the actor's active key. If set, it is used in place of Authenticate.
-	//
-	// Deprecated: Set Authenticate.
-	Key func(ctx context.Context, actor, kid string) (sign.PublicKey, error)
 }
 
 // Verify checks a token's text and returns what it says. It refuses with a
@@ -92,7 +88,7 @@ func (v Verifier) Verify(ctx context.Context, text string) (Claims, error) {
 	if err != nil {
 		return Claims{}, badSignature(err)
 	}
-	err = v.authenticate(ctx, claims.Sub, kid, func(key sign.PublicKey) error {
+	err = v.Authenticate(ctx, claims.Sub, kid, func(key sign.PublicKey) error {
 		return key.VerifyDetached(sign.TypToken, payload, detached)
 	})
 	if err != nil {
@@ -100,7 +96,7 @@ func (v Verifier) Verify(ctx context.Context, text string) (Claims, error) {
 	}
 	rememberKey(ctx, claims.Sub, kid)
 	Remember(ctx, func(ctx context.Context) error {
-		return v.authenticate(ctx, claims.Sub, kid, func(sign.PublicKey) error { return nil })
+		return v.Authenticate(ctx, claims.Sub, kid, func(sign.PublicKey) error { return nil })
 	})
 	return claims, nil
 }
@@ -170,20 +166,6 @@ func badSignature(err error) error {
 		return machine.Refuse(machine.CodeBadSignature, again, "the token's signature does not verify")
 	}
 	return err
-}
-
-func (v Verifier) authenticate(ctx context.Context, actor, kid string, verify func(sign.PublicKey) error) error {
-	if v.Key == nil {
-		return v.Authenticate(ctx, actor, kid, verify)
-	}
-	key, err := v.Key(ctx, actor, kid)
-	if err != nil {
-		return err
-	}
-	if err := verify(key); err != nil {
-		return badSignature(err)
-	}
-	return nil
 }
 
 // Reader is [Bearer], then [Verifier.Verify]: it returns the principal that an

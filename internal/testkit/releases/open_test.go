@@ -83,6 +83,7 @@ func (c *cluster) upgrade() {
 // compareQueries asks the nodes in turn what the release was asked.
 func (c *cluster) compareQueries() {
 	for i, q := range c.Queries {
+		q = c.current(q)
 		at, err := client.New([]string{c.URLs[i%len(c.URLs)]}, client.As(c.Client(q.As).Me()))
 		c.must(err)
 		var got json.RawMessage
@@ -92,7 +93,7 @@ func (c *cluster) compareQueries() {
 		case (err == nil) != (q.Refusal == "") || client.CodeOf(err) != q.Refusal:
 			c.t.Errorf("%s: got the error %v, want the refusal %q", what, err, q.Refusal)
 		case err == nil:
-			c.compare(what, q.Method, got, c.expected(q))
+			c.compare(what, q.Method, got, q.Result)
 		}
 	}
 }

@@ -45,7 +45,7 @@ var directories = [...][]string{
 		"store", "p2p", "raftpath", "bftpath", "agora/boltstore", "bounce/folder", "pbft/sim/campaign",
 		"internal/sys", "internal/buildinfo",
 	},
-	dispatch: {"fsm", "proof", "deliberation", "internal/rules/trustfile"},
+	dispatch: {"fsm", "proof", "internal/rules/trustfile"},
 	machines: {
 		"registry", "membership", "acp", "agora", "bounce", "coalition", "deliberatic", "webhook",
 		"internal/rules/pack", "internal/rules/retention", "internal/rules/takeover",

@@ -64,20 +64,6 @@ func (n *Core) checkReader(tx machine.Tx, actor, kid string) error {
 	return err
 }
 
-// Key returns the actor's active key that kid names.
-//
-// Deprecated: Use [Core.Authenticate]. This serves only the released Node.Key.
-func (n *Core) Key(_ context.Context, actor, kid string) (key machine.PublicKey, err error) {
-	if err := n.repair.Whole(); err != nil {
-		return key, err
-	}
-	err = n.store.ViewOrdered(func(tx machine.Tx) error {
-		key, err = n.fsm.Key(tx, actor, kid)
-		return err
-	})
-	return key, err
-}
-
 // Operator implements api.Backend.
 func (n *Core) Operator(_ context.Context, principal string) (operator string, err error) {
 	if err := n.repair.Whole(); err != nil {

@@ -3,7 +3,6 @@
 package datadir
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -86,10 +85,9 @@ func damagedKeys(dir string, err error) error {
 		"if the file was edited, undo that; otherwise replace the node (`deliberd help recovery`)", "%s is damaged: %v", filepath.Join(dir, KeysFile), err)
 }
 
-// Save writes fresh keys into a data folder, which is made if missing. It never
+// save writes fresh keys into a data folder, which is made if missing. It never
 // replaces keys: that would take the node's identity away.
-// attestSeed is the seed of k.Attest, or nil if that key has its journal already.
-func (k Keys) Save(dir string, attestSeed []byte) error {
+func (k Keys) save(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
@@ -100,11 +98,6 @@ func (k Keys) Save(dir string, attestSeed []byte) error {
 	path := filepath.Join(dir, KeysFile)
 	if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
 		return errors.Join(err, fmt.Errorf("%s: %w", path, fs.ErrExist))
-	}
-	if attestSeed != nil {
-		if _, err := bftpath.NewAttestKey(bytes.NewReader(attestSeed), filepath.Join(dir, AttestDir)); err != nil {
-			return err
-		}
 	}
 	return disk.Replace(path, append(text, '\n'))
 }
@@ -118,5 +111,5 @@ func EnsureKeys(dir string, random io.Reader) (Keys, error) {
 	if k, err = newKeys(dir, random); err != nil {
 		return Keys{}, err
 	}
-	return k, k.Save(dir, nil)
+	return k, k.save(dir)
 }

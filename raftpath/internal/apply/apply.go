@@ -122,7 +122,7 @@ func (s *State) stageAll(
 	b *store.Batch, entries [][]byte, prepared []any, at *Position, rules Rules,
 ) (batch []applied, err error) {
 	for i, entry := range entries {
-		o, err := s.ApplyEntry(b, prepared[i])
+		o, err := s.Applier.Apply(b, prepared[i])
 		if err != nil {
 			return nil, fmt.Errorf("apply entry %d: %w", at.Seq+1, err)
 		}
@@ -243,7 +243,7 @@ func (s *State) Try(entry []byte) (o Outcome) {
 		return o
 	}
 	_ = s.Store.Stage(func(b *store.Batch) error { // the real apply reports errors
-		o, _ = s.ApplyEntry(b, prepared[0])
+		o, _ = s.Applier.Apply(b, prepared[0])
 		return errTrial
 	})
 	return o

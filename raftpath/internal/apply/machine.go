@@ -8,9 +8,10 @@ import (
 
 // The state machine is opaque here. These are the calls that it gets, and its result for an entry.
 
-// Machine is what this package needs of raftpath.Applier, besides [State.ApplyEntry].
+// Machine is what this package needs of raftpath.Applier.
 type Machine interface {
 	Prepare(tx machine.Tx, entry []byte) any
+	Apply(tx machine.Tx, prepared any) (Outcome, error)
 	Next(tx machine.Tx) (machine.Stamp, bool, error)
 	Head(tx machine.Tx) (seq uint64, stamp machine.Stamp, err error)
 }
@@ -30,18 +31,25 @@ type checkpointer interface {
 	CheckpointAt(tx machine.Tx, seq uint64) (machine.Checkpoint, bool, error)
 }
 
-// Outcome has the fields of raftpath.Outcome, which documents them.
+// Outcome is what one entry came to.
 type Outcome struct {
-	Seq           uint64
-	Stamp         machine.Stamp
-	Answers       [][]byte
-	Settled       bool
-	Events        any
-	Dump          bool
+	Seq     uint64 // the entry's number
+	Stamp   machine.Stamp
+	Answers [][]byte // one per action, in order; opaque here
+	Settled bool     // something that had fallen due was done; more may be left
+	Events  any      // for OnApplied; opaque here
+	Dump    bool     // all voters copy the state as it is after this entry: see raftpath.Prover
+	// BeforeStoring, unless nil, must succeed before the entry's changes are written to disk.
 	BeforeStoring func() error
-	Unpaid        map[int]error
-	Deferred      []int
-	Index, Term   uint64
+	// Unpaid has the positions of the actions that no quota has paid for, each with its refusal,
+	// or nil if it only repeats an earlier action. They count against the leader.
+	Unpaid map[int]error
+	// Deferred has the positions of the actions that the entry had no work left for; they still
+	// wait to be ordered. They are Unpaid too.
+	Deferred []int
+	// Index and Term are the entry's place in the log of its Raft group; raftpath fills them in.
+	// An entry that was fetched from a peer has Seq+1 and 1.
+	Index, Term uint64
 }
 
 // Defers reports whether a position is in an outcome's Deferred.

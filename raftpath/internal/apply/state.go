@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/store"
 )
@@ -21,9 +20,6 @@ type State struct {
 	Log         *slog.Logger
 	Provisional bool // an entry that raises the epoch is the last of its Raft group
 	FinalAtOnce bool // nobody attests entries
-
-	// ApplyEntry is the Applier's Apply. A wrapper that converts its result would hide its optional methods.
-	ApplyEntry func(tx machine.Tx, prepared any) (Outcome, error)
 
 	Resettable func() bool                    // whether a reset can replace the leader
 	BeginWork  func(what string) (end func()) // bounds an apply in time

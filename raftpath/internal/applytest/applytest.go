@@ -64,7 +64,6 @@ func New(t testing.TB) *apply.State {
 	s := &apply.State{
 		Store:       db,
 		Applier:     chain{},
-		ApplyEntry:  chain{}.Apply,
 		Tasks:       tasks.NewRunner(func(error) {}),
 		Log:         slog.New(slog.DiscardHandler),
 		Provisional: true,

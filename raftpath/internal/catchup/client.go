@@ -77,13 +77,13 @@ func NewClient(cfg Config) *Client {
 	return &Client{Config: cfg, wake: make(chan struct{}, 1)}
 }
 
-// Progress has the fields of raftpath.Progress, which documents them.
+// Progress is how far a catch-up is.
 type Progress struct {
-	From    string
-	Bytes   int64
-	Of      int64
-	Index   uint64
-	Target  uint64
+	From    string // peer id
+	Bytes   int64  // state fetched
+	Of      int64  // upper bound of its size; 0 unknown
+	Index   uint64 // position reached, as in raftpath.Head
+	Target  uint64 // position that the peer last reported
 	Done    bool
 	Elapsed time.Duration
 }

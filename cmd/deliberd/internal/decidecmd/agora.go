@@ -26,8 +26,8 @@ func (a *app) agoraCommand() *cobra.Command {
 		`  deliberd agora propose --id deploy-42 --action '{"type":"deploy"}' --voters ada,bob,cyd --quorum 2/3 --as ada
   deliberd agora vote ada/deploy-42 yes --as bob
   deliberd agora evaluate ada/deploy-42 --as ada`,
-		a.agoraPropose(), a.orFirstForm(a.agoraVote()), a.agoraDelegate(), a.agoraRevoke(), a.orFirstForm(a.agoraVeto()), a.orFirstForm(a.agoraEvaluate()),
-		a.agoraAcknowledge(), a.orFirstForm(a.agoraGet()), a.orFirstForm(a.agoraList()), a.orFirstForm(a.agoraDissents()))
+		a.agoraPropose(), a.agoraVote(), a.agoraDelegate(), a.agoraRevoke(), a.agoraVeto(), a.agoraEvaluate(),
+		a.agoraAcknowledge(), a.agoraGet(), a.agoraList(), a.agoraDissents())
 }
 
 func (a *app) agoraPropose() *cobra.Command {
@@ -210,7 +210,7 @@ func (a *app) agoraGet() *cobra.Command {
 func (a *app) agoraList() *cobra.Command {
 	var p agora.ListParams
 	cmd := cli.Asks(a.App, agora.QueryList, "list", "  deliberd agora list --status pending --as ada",
-		func([]string) (agora.ListParams, error) { return withCurrentStatus(p) },
+		func([]string) (agora.ListParams, error) { return p, nil },
 		func(page agora.Page) {
 			var rows [][]string
 			for _, r := range page.Rounds {

@@ -40,5 +40,5 @@ func Commands(shared *cli.App) []*cobra.Command {
 // AgentCommands returns this package's subcommands of agent.
 func AgentCommands(shared *cli.App) []*cobra.Command {
 	a := &app{shared}
-	return []*cobra.Command{a.OrTeam(a.agentInbox()), a.OrTeam(a.agentReputation())}
+	return []*cobra.Command{a.OrTeam(a.agentInbox())}
 }

@@ -2,7 +2,6 @@ package decidecmd
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"time"
 
@@ -112,17 +111,12 @@ func (a *app) roundReview() *cobra.Command {
 	cmd := cli.Does(a.App, deliberatic.KindReview, "review ROUND",
 		`  deliberd round review 01JD0000000000000000000000 --winner 01JD0000000000000000000001 --reason "checked on site" --as grace`,
 		func(given []string) (deliberatic.ReviewBody, error) {
-			if none && winner != "" {
+			if none == (winner != "") {
 				return deliberatic.ReviewBody{}, cli.Usage("say which position wins with --winner, or that the round ends without a verdict with --none")
 			}
 			return deliberatic.ReviewBody{Round: given[0], Winner: winner, Reason: reason,
 				CallSHA256: call.call, ContentSHA256: call.content, Answer: call.allowing(winner != "")}, nil
 		}, a.roundStands)
-	cmd.PostRun = func(*cobra.Command, []string) {
-		if !none && winner == "" { // as the first release took it
-			fmt.Fprintln(a.Err, "warning: no --winner was given, so the round ended without a verdict; use --none to say that")
-		}
-	}
 	cmd.Flags().StringVar(&winner, "winner", "", "ID of the winning position")
 	cmd.Flags().BoolVar(&none, "none", false, "end the round without a verdict")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason for the decision")

@@ -11,19 +11,27 @@ import (
 	"github.com/deliberd/deliberd/membership"
 )
 
+// admit returns the error of a node's check of an action before it is ordered.
+func (w *world) admit(action []byte) error {
+	read, err := sign.Read(action)
+	if err != nil {
+		return err
+	}
+	return w.store.View(func(tx machine.Tx) error {
+		_, err := w.f.Admit(tx, read, fsm.Admission{})
+		return err
+	})
+}
+
 // decides applies one action. It returns the result or the refusal, and what a
 // node's check before ordering says.
 func (w *world) decides(actor, kind, body string) (answer string, early error) {
 	w.Helper()
 	text := w.action(actor, kind, json.RawMessage(body))
+	early = w.admit(text)
 	var out fsm.Outcome
-	err := w.store.Update(func(tx machine.Tx) error {
-		action, err := sign.Decode(text)
-		if err == nil {
-			//lint:ignore SA1019 released programs still call it
-			early = w.f.Check(tx, action)
-			out, err = w.f.Apply(tx, fsm.Decode(w.entry(text)))
-		}
+	err := w.store.Update(func(tx machine.Tx) (err error) {
+		out, err = w.f.Apply(tx, fsm.Decode(w.entry(text)))
 		return err
 	})
 	if err != nil {
@@ -88,7 +96,7 @@ func (w *world) setVersion(version string) {
 	}
 }
 
-func TestFormerNamesAnswerButAreInNoList(t *testing.T) {
+func TestFormerNamesAreInNoList(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	for _, k := range w.f.Kinds() {
@@ -99,18 +107,6 @@ func TestFormerNamesAnswerButAreInNoList(t *testing.T) {
 	for _, q := range w.f.Queries() {
 		if strings.HasPrefix(q.Name, "cluster.") {
 			t.Errorf("got %s among the queries, want current names only", q.Name)
-		}
-	}
-	for _, verb := range []string{"members", "genesis", "invitations", "changes"} {
-		var got, want json.RawMessage
-		err := w.store.View(func(tx machine.Tx) (err error) {
-			if want, err = w.f.Query(tx, "membership."+verb, "op", nil); err == nil {
-				got, err = w.f.Query(tx, "cluster."+verb, "op", nil)
-			}
-			return err
-		})
-		if err != nil || string(got) != string(want) {
-			t.Errorf("cluster.%s: got %s, %v; want %s", verb, got, err, want)
 		}
 	}
 }

@@ -10,25 +10,22 @@ import (
 	"github.com/deliberd/deliberd/machine/schema"
 )
 
-// The forms of the first release. Each handler translates the request, lets the
-// current handler decide, and translates the answer (deprecated_answers.go).
+// The first forms of Agora's actions are those of release 0.1.0. The state machine accepts them from version 2 on, so
+// logs hold them, and their results are hashed. Each handler translates the body, lets the current handler decide, and
+// translates the result (first_results.go).
 var (
-	firstTable = table.Deprecated("agora")
+	firstTable = table.Former("agora")
 
 	_ = machine.DeclareAction(firstTable, "propose", speakers, "", (*step).firstPropose, machine.Since(feature.RoundIDs))
 	_ = machine.DeclareAction(firstTable, "vote", speakers, "", (*step).firstVote, machine.Since(feature.RoundIDs))
 	_ = machine.DeclareAction(firstTable, "veto", speakers, "", (*step).firstVeto, machine.Since(feature.RoundIDs))
 	_ = machine.DeclareAction(firstTable, "evaluate", speakers, "", (*step).firstEvaluate, machine.Since(feature.RoundIDs))
-
-	_ = machine.DeclareQuery(firstTable, "get", "", (*step).firstGet)
-	_ = machine.DeclareQuery(firstTable, "list", "", (*step).firstList)
-	_ = machine.DeclareQuery(firstTable, "dissents", "", (*step).firstDissents)
 )
 
 type firstProposeBody struct {
 	ID           string          `json:"id,omitempty" minLength:"1" maxLength:"128" pattern:"^[^\\x00-\\x1f\\x7f]*$"`
 	Action       json.RawMessage `json:"action" type:"object"`
-	Voters       []Voter         `json:"voters" minItems:"1" maxItems:"1000" code:"invalid_proposal"`
+	Voters       []firstVoter    `json:"voters" minItems:"1" maxItems:"1000" code:"invalid_proposal"`
 	Vetoers      []string        `json:"vetoers,omitempty" is:"principal" maxItems:"100" uniqueItems:"true" code:"invalid_proposal"`
 	Quorum       firstQuorum     `json:"quorum" code:"invalid_proposal"`
 	DeadlineMS   int64           `json:"deadline_ms,omitempty" minimum:"1" maximum:"253402300799000" code:"out_of_range"`
@@ -186,55 +183,4 @@ func (s *step) firstAction(id string, do func(name string) (Result, error)) (fir
 		return firstResult{}, err
 	}
 	return s.firstResult(id, result)
-}
-
-type firstListParams struct {
-	Status string `json:"status,omitempty" enum:"open,approved,rejected,vetoed,timed_out"`
-	After  string `json:"after,omitempty" is:"line" minLength:"1" maxLength:"257"`
-	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"500"`
-}
-
-func (s *step) firstList(p firstListParams) (firstPage, error) {
-	params := ListParams{After: p.After, Limit: p.Limit}
-	switch p.Status {
-	case firstOpen:
-		params.Status = Pending
-	case firstTimedOut:
-		params.Outcome = TimedOut
-	default:
-		params.Outcome = Outcome(p.Status)
-	}
-	page, err := s.list(params)
-	if err != nil {
-		return firstPage{}, err
-	}
-	return s.firstPage(page)
-}
-
-type firstDissentsParams struct {
-	RoundID string   `json:"round_id,omitempty" minLength:"1" maxLength:"257" pattern:"^[^\\x00-\\x1f\\x7f]*$"`
-	AgentID string   `json:"agent_id,omitempty" minLength:"1" maxLength:"128" pattern:"^[^\\x00-\\x1f\\x7f]*$"`
-	After   string   `json:"after,omitempty" pattern:"^([0-9a-f]{2})*$"`
-	Limit   int      `json:"limit,omitempty" minimum:"1" maximum:"500"`
-	_       struct{} `atMostOne:"round_id,agent_id" atLeastOne:"round_id,agent_id"`
-}
-
-// firstDissents answers an unknown round or agent with an empty page, as the first release did.
-func (s *step) firstDissents(p firstDissentsParams) (firstDissentPage, error) {
-	params := DissentsParams{AgentID: p.AgentID, After: p.After, Limit: p.Limit}
-	var page DissentPage
-	var err error
-	if p.RoundID != "" {
-		var r *record
-		if r, err = s.findFirst(p.RoundID); err == nil {
-			params.RoundID = r.id()
-		}
-	}
-	if err == nil {
-		page, err = s.dissents(params)
-	}
-	if err != nil && codeOf(err) != machine.CodeNotFound {
-		return firstDissentPage{}, err
-	}
-	return s.firstDissentPage(page)
 }

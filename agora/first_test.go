@@ -4,12 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"reflect"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
@@ -52,7 +52,8 @@ func answers(b *machinetest.Bench, who, method, request string, want ...string) 
 
 const eitherForm = `"action":{},"voters":["a","b"],"vetoers":["s"],"quorum":{"type":"count","value":2}`
 
-func TestTheFirstReleasesRequestsGetItsAnswers(t *testing.T) {
+// The file also has the queries of that release, which are no rules of the state machine.
+func TestTheFirstReleasesActionsGetItsResults(t *testing.T) {
 	b := benchAt(t, 2)
 	b.Add(machine.Agent, "team/p")
 	text, err := os.ReadFile("testdata/7ac96ee.tsv")
@@ -64,13 +65,11 @@ func TestTheFirstReleasesRequestsGetItsAnswers(t *testing.T) {
 		case "wait":
 			ms, _ := strconv.ParseInt(f[1], 10, 64)
 			b.Advance(ms)
-		case "do", "ask":
+		case "do":
 			if got := send(b, f[1], f[2], f[3]); got != f[4] {
 				t.Errorf("%s %s\n got %s\nwant %s", f[2], f[3], got, f[4])
 			}
-			if f[0] == "do" {
-				b.Advance(1)
-			}
+			b.Advance(1)
 		}
 	}
 }
@@ -90,25 +89,29 @@ func TestVersion1KnowsNothingOfTheFirstForm(t *testing.T) {
 	}
 }
 
-func TestARequestThatFitsBothReleasesGetsTheFieldsOfBoth(t *testing.T) {
+func TestAProposalThatFitsBothFormsGetsTheFieldsOfBoth(t *testing.T) {
 	b := benchAt(t, 2)
 	answers(b, "p", "agora.propose", `{"id":"d1","weights":{"a":3},`+eitherForm+`}`,
 		`"roundId":"p/d1"`, `"round_id":"d1"`, `"status":"pending"`, `"registered":2`, `"votersRegistered":2`, `"weighted":{`)
 	answers(b, "p", "agora.propose", `{"id":"x/y",`+eitherForm+`}`, `"roundId":"p/0`, `"round_id":"x/y"`)
+}
+
+func TestQueriesHaveOnlyTheCurrentForm(t *testing.T) {
+	b := benchAt(t, 2)
+	answers(b, "p", "agora.propose", `{"id":"d1","weights":{"a":3},`+eitherForm+`}`, `"roundId":"p/d1"`)
 	vote(b, "a", "d1", agora.No)
 	asks, err := b.Machine.Asks(b.Tx, b.Ctx(), "b")
-	if text, _ := json.Marshal(asks); err != nil || !strings.Contains(string(text), `"proposer_id":"p"`) || !strings.Contains(string(text), `"noWeight":3`) {
-		t.Errorf("got the inbox %s, %v; want the fields of both releases", text, err)
+	text, _ := json.Marshal(asks)
+	if err != nil || strings.Contains(string(text), "proposer_id") || !strings.Contains(string(text), `"noWeight":3`) {
+		t.Errorf("got the inbox %s, %v; want the current fields only", text, err)
 	}
 	vote(b, "b", "d1", agora.Yes)
 	evaluate(b, "a", "d1")
-	answers(b, "a", "agora.list", `{}`, `"roundId":"p/d1"`, `"round_id":"d1"`, `"proposer_id":"p"`, `"status":"resolved"`, `"no":1,"noWeight":3`, `"resolved_at_ms":1000000`)
-	answers(b, "a", "agora.dissents", `{"agentId":"a"}`, `"agentId":"a","agent_id":"a"`, `"roundId":"p/d1","round_id":"d1"`)
+	answers(b, "a", "agora.list", `{}`, `"roundId":"p/d1"`, `"status":"resolved"`, `{"abstainWeight":0,"noWeight":3`)
+	answers(b, "a", "agora.dissents", `{"agentId":"a"}`, `"agentId":"a","kind"`, `"roundId":"p/d1"}`)
 	answers(b, "a", "agora.dissents", `{"roundId":"d1"}`, `"roundId":"p/d1"}`)
-	answers(b, "a", "agora.list", `{"status":"open"}`, `"round_id":"x/y","status":"open"`)
-	if got := send(b, "a", "agora.list", `{"status":"resolved"}`); strings.Contains(got, "round_id") {
-		t.Errorf("got %s, want the current fields only", got)
-	}
+	answers(b, "a", "agora.get", `{"round_id":"d1"}`, `"malformed"`)
+	answers(b, "a", "agora.list", `{"status":"open"}`, `"malformed"`)
 }
 
 func TestARequestThatFitsNeitherFormIsRefusedInItsOwnTerms(t *testing.T) {
@@ -117,9 +120,6 @@ func TestARequestThatFitsNeitherFormIsRefusedInItsOwnTerms(t *testing.T) {
 		if _, err := b.Do("a", "agora.vote", json.RawMessage(body)); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "round_id") {
 			t.Errorf("%s: got %v, want a refusal about %s", body, err, want)
 		}
-	}
-	if err := b.Query("agora.dissents", "a", m{"agent_id": "a", "limit": 501}, new(any)); err == nil || !strings.Contains(err.Error(), "501") {
-		t.Errorf("got %v, want a refusal of the limit", err)
 	}
 	for voters, want := range map[string]string{`[{"id":"a","weight":0}]`: `"malformed"`, `[{"id":"a","weight":1000001}]`: `"malformed"`, `["a",{"id":"a"}]`: `"invalid_proposal"`} {
 		answers(b, "p", "agora.propose", `{"action":{},"auto_evaluate":true,"quorum":{"type":"count","value":1},"voters":`+voters+`}`, want)
@@ -147,8 +147,8 @@ func TestAnIDWithASlashCannotPassForAnotherProposersRound(t *testing.T) {
 	answers(b, "outsider", "agora.propose", `{"id":"p/d2","auto_evaluate":true,`+eitherForm+`}`, `"round_id":"p/d2"`)
 	answers(b, "a", "agora.get", `{"roundId":"p/d2"}`, `"not_found"`)
 	start(b, m{"id": "d2"})
-	answers(b, "a", "agora.get", `{"round_id":"p/d2"}`, `"proposer_id":"p"`)
-	answers(b, "a", "agora.list", `{"status":"open"}`, `"round_id":"outsider/0`, `"round_id":"d2"`)
+	answers(b, "a", "agora.evaluate", `{"round_id":"p/d2"}`, `"registered":3`) // the outsider's round has two voters
+	answers(b, "a", "agora.list", `{"status":"pending"}`, `"roundId":"outsider/0`, `"roundId":"p/d2"`)
 }
 
 func TestBareIDsCoverTheRoundsOfVersion1(t *testing.T) {
@@ -174,7 +174,6 @@ func TestBareIDsCoverTheRoundsOfVersion1(t *testing.T) {
 			answers(b, "a", "agora.get", `{"roundId":"new"}`, `"roundId":"u/new"`)
 		}
 	}
-	answers(b, "a", "agora.list", `{"limit":1}`, `"round_id":"r000"`)
 }
 
 func TestARefusalNamesTenCandidatesAtMost(t *testing.T) {
@@ -208,8 +207,9 @@ func TestTheFirstFormShowsDelegatedVotesAndVetoesInTheirOrder(t *testing.T) {
 	veto(b, "u", id, "first")
 	b.Advance(1)
 	veto(b, "s", id, "second")
-	answers(b, "a", "agora.get", `{"round_id":"d1"}`, `"votes":[{"agent_id":"a","choice":"no"},{"agent_id":"b","choice":"no"}]`,
-		`"vetoes":[{"agent_id":"u","reason":"first"},{"agent_id":"s","reason":"second"}]`)
+	answers(b, "a", "agora.evaluate", `{"round_id":"d1"}`,
+		`"dissent":[{"agent_id":"u","kind":"veto"},{"agent_id":"s","kind":"veto"},`+
+			`{"agent_id":"a","kind":"no"},{"agent_id":"b","kind":"no"}]`)
 }
 
 func TestABareIDOfADueRoundFindsItResolved(t *testing.T) {
@@ -222,58 +222,24 @@ func TestABareIDOfADueRoundFindsItResolved(t *testing.T) {
 	answers(b, "a", "agora.evaluate", `{"roundId":"d3"}`, `"outcome":"timed-out"`)
 }
 
-func TestTheDeprecatedDecodersReadBothForms(t *testing.T) {
-	t.Parallel()
-	same := func(got any, err error) func(want any) {
-		return func(want any) {
-			t.Helper()
-			if err != nil || !reflect.DeepEqual(got, want) {
-				t.Errorf("got %+v, %v; want %+v", got, err, want)
-			}
-		}
-	}
-	for _, field := range []string{`{"round_id":"d1"`, `{"roundId":"d1"`} {
-		same(agora.DecodeVote([]byte(field + `,"choice":"no","reason":"why"}`)))(agora.VoteBody{RoundID: "d1", Choice: agora.No, Reason: "why"})
-		same(agora.DecodeVeto([]byte(field + `,"reason":"why"}`)))(agora.VetoBody{RoundID: "d1", Reason: "why"})
-		same(agora.DecodeEvaluate([]byte(field + `}`)))(agora.EvaluateBody{RoundID: "d1"})
-	}
-	same(agora.DecodePropose([]byte(`{"action":{},"voters":["a",{"id":"b","weight":2}],"quorum":{"type":"fraction","value":{"num":1,"den":2}},"deadline_in_ms":7}`)))(
-		agora.ProposeBody{Action: []byte(`{}`), Voters: []string{"a", "b"}, Weights: map[string]uint64{"b": 2}, Quorum: agora.Rational(1, 2), TimeoutMS: 7})
-	if b, err := agora.DecodePropose([]byte(`{"deadline_ms":7,` + eitherForm + `}`)); err == nil {
-		t.Errorf("got %+v, want a refusal of the deadline that it cannot hold", b)
-	}
-	if schema, err := agora.Schema("get"); err != nil || !strings.Contains(string(schema), "round_id") {
-		t.Errorf("got the schema %s, %v; want the first release's", schema, err)
-	}
-}
-
-func TestABallotPutsItsDeadlineBeforeItsQuorum(t *testing.T) {
-	t.Parallel()
-	for now, want := range map[int64]agora.Outcome{14: agora.Approved, 15: agora.TimedOut} {
-		b, err := agora.NewBallot(agora.Proposal{Voters: []string{"a"}, Quorum: agora.Count(1), CreatedAt: 10, TimeoutMS: new(int64(5))})
-		if err != nil || b.Evaluate(11) {
-			t.Fatalf("got %+v, %v; want an open ballot", b, err)
-		}
-		b.Cast("", agora.No, 2)
-		b.Cast(agora.No, agora.Yes, 2)
-		if !b.Evaluate(now) || b.Resolution.Outcome != want || b.Evaluate(now) {
-			t.Errorf("at %d: got %+v, want %s once", now, b.Resolution, want)
-		}
-	}
-}
-
 func FuzzAProposalInTheFirstFormIsRefusedOrHasAValidQuorum(f *testing.F) {
 	f.Add(`{"action":{},"voters":["a",{"id":"b","weight":2}],"quorum":{"type":"fraction","value":{"num":1,"den":2}},"auto_evaluate":true}`)
 	f.Add(`{"action":{},"voters":["a"],"quorum":{"type":"fraction","value":{"num":3,"den":2}}}`)
 	f.Add(`{"action":{},"voters":[null],"quorum":{"type":"fraction","value":{"num":0,"den":0}}}`)
 	f.Fuzz(func(t *testing.T, body string) {
-		b, err := agora.DecodePropose([]byte(body))
+		text, err := canon.Canonicalize([]byte(body))
+		if err != nil {
+			return
+		}
+		b := newBench(t)
+		b.Version, b.Sound = 2, true
+		_, err = b.Do("p", "agora.propose", json.RawMessage(text))
 		if _, refused := machine.IsRefusal(err); refused {
 			return
 		}
-		text, _ := b.Quorum.MarshalJSON()
-		if again, parseErr := agora.ParseQuorum(text); err != nil || parseErr != nil || again != b.Quorum {
-			t.Errorf("got the quorum %s (%v, %v), want one that reads back", text, err, parseErr)
+		var page agora.Page // decoding checks the stored quorum
+		if listErr := b.Query(agora.QueryList, "p", m{}, &page); err != nil || listErr != nil || len(page.Rounds) != 1 {
+			t.Errorf("got %+v (%v, %v), want one round whose quorum reads back", page, err, listErr)
 		}
 	})
 }

@@ -8,20 +8,19 @@ import (
 	"github.com/deliberd/deliberd/internal/base/feature"
 )
 
-// Deprecated makes the table of the forms that an earlier release gave t's actions and
-// queries; name is what that release called the machine. A declaration in it
-// belongs to the one in t with the same verb, and an action needs [Since].
+// Former makes the table of the forms that an earlier release gave t's actions; name is what that release called the
+// machine. A log can hold them, so they remain rules of the state machine. A declaration in the table belongs to the
+// action in t with the same verb, and needs [Since].
 //
-// Under another name a deprecated form is a method of its own. Under the same name it
-// takes the requests that the current form refuses. It is in no list of kinds or queries.
-// The body of a deprecated form cannot be a [Signer] or a [DoorChecker].
-func (t *Table[S]) Deprecated(name string) *Table[S] {
+// Under another name a former form is a kind of its own. Under the same name it takes the bodies that the current form
+// refuses. It is in no list of kinds. The body of a former form cannot be a [Signer] or a [DoorChecker].
+func (t *Table[S]) Former(name string) *Table[S] {
 	t.earlier = NewTable[S](name)
 	return t.earlier
 }
 
 // DecodeAt is Decode for a version of the state machine: a body that Decode refuses
-// may be in the deprecated form, from that form's version on. Version 1 has only ASCII domains.
+// may be in the former form, from that form's version on. Version 1 has only ASCII domains.
 func (k Kind) DecodeAt(version uint64, body json.RawMessage) (any, error) {
 	decoded, err := k.Decode(body)
 	if version == feature.UnicodeDomains-1 && k.schemaAt != nil || k.ChangedAfter(version) {
@@ -32,7 +31,7 @@ func (k Kind) DecodeAt(version uint64, body json.RawMessage) (any, error) {
 			err = refusalOf(v)
 		}
 	}
-	old := k.Deprecated
+	old := k.Former
 	if err == nil || old == nil || old.Name != k.Name || old.Since > version {
 		return decoded, err
 	}
@@ -48,16 +47,16 @@ func (k Kind) ChangedAfter(version uint64) bool {
 	return k.schemaAt != nil && !bytes.Equal(k.schemaAt(max(version, 2)).Text(), k.Schema) // version 1 differs in its domains only
 }
 
-// deprecatedBody tells [Base.Apply] that a body is in the deprecated form.
-type deprecatedBody struct{ body any }
+// formerBody tells [Base.Apply] that a body is in the former form.
+type formerBody struct{ body any }
 
 // formerName is what the earlier release called a method.
 func (t *Table[S]) formerName(name string) string {
 	return t.earlier.name + strings.TrimPrefix(name, t.name)
 }
 
-// deprecatedKind is nil for a kind that has no deprecated form.
-func (t *Table[S]) deprecatedKind(name string) *Kind {
+// formerKind is nil for a kind that has no former form.
+func (t *Table[S]) formerKind(name string) *Kind {
 	for _, build := range t.earlier.actions {
 		k := build()
 		if k.Name != t.formerName(name) {
@@ -66,38 +65,11 @@ func (t *Table[S]) deprecatedKind(name string) *Kind {
 		decode := k.Decode
 		k.Decode = func(body json.RawMessage) (any, error) {
 			b, err := decode(body)
-			return deprecatedBody{b}, err
+			return formerBody{b}, err
 		}
 		return &k
 	}
 	return nil
-}
-
-// withDeprecated adds a query's deprecated form, if it has one.
-func (b Base[S]) withDeprecated(q Query) Query {
-	if b.table.earlier == nil {
-		return q
-	}
-	for _, build := range b.table.earlier.queries {
-		old := build()
-		if old.Name == b.table.formerName(q.Name) {
-			old = b.runnable(b.table.earlier, old)
-			q.Deprecated = &old
-		}
-	}
-	old, run := q.Deprecated, q.Run
-	if old == nil || old.Name != q.Name {
-		return q
-	}
-	q.Run = func(tx Tx, ctx Ctx, reader string, params json.RawMessage) (any, error) {
-		if _, err := q.Decode(params); err != nil {
-			if _, err := old.Decode(params); err == nil || hasFieldOnlyOf(old.Schema, q.Schema, params) {
-				return old.Run(tx, ctx, reader, params)
-			}
-		}
-		return run(tx, ctx, reader, params)
-	}
-	return q
 }
 
 // hasFieldOnlyOf reports whether a request has a field that one schema has and the

@@ -15,7 +15,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/tcphost"
 )
 
-// echoProtocol sends back every byte that it receives. Release 0.4.0 does not serve it.
+// echoProtocol sends back every byte that it receives.
 const echoProtocol protocol.ID = "/deliberd/echo/1"
 
 const (

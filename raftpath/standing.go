@@ -19,11 +19,10 @@ func (p *Path) standing() wire.Standing {
 	return s
 }
 
-// withLinks follows wire.AskStanding to ask for the links too. Release 0.4.0 ignores that byte, and refuses a
-// response with links.
+// withLinks follows wire.AskStanding to ask for the links too.
 const withLinks byte = 1
 
-// withDrawn asks for the state of the reserve instead. Releases up to 0.5.0 ignore that byte.
+// withDrawn asks for the state of the reserve instead.
 const withDrawn byte = 2
 
 func (p *Path) serveStanding(options []byte) []byte {

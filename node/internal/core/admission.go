@@ -5,16 +5,12 @@ package core
 import (
 	"context"
 	"errors"
-	"sync"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
@@ -25,7 +21,6 @@ type admission struct {
 	verifier *verifier
 	meter    meter
 	trials   trials
-	doomed   doomedAllowance
 	unknown  *catchUps
 	now      func() machine.Stamp
 }
@@ -146,8 +141,6 @@ func (d *admission) judge(ctx context.Context, action []byte) (answer []byte, se
 	}
 	v, err := d.admit(api.WithFinality(ctx, api.Ordered), u)
 	switch {
-	case err != nil && d.othersMayAdmit(err) && d.doomed.take(u.Size(), d.now()):
-		return nil, 0, nil
 	case err != nil:
 		return nil, 0, err
 	case !v.answered:
@@ -155,32 +148,4 @@ func (d *admission) judge(ctx context.Context, action []byte) (answer []byte, se
 	}
 	answer, err = v.before.encode(nil)
 	return answer, v.before.Seq, err
-}
-
-// othersMayAdmit reports whether honest voters may time an action that this node refuses so. A
-// leader leaves such an action to apply. Release 0.4.0 admits an administrative action that a
-// secondary key has signed.
-func (d *admission) othersMayAdmit(refusal error) bool {
-	if !errors.Is(refusal, &machine.Refusal{Code: roster.CodeOutOfScope}) {
-		return false
-	}
-	version, err := ReadIn(d.fsm, d.store.ViewOrdered, membership.Name, membership.FSMVersion)
-	return err == nil && version < feature.SharedAdmission
-}
-
-// doomedAllowance bounds what a leader orders only because [admission.othersMayAdmit] it. No
-// account pays for such an action, so every copy counts.
-type doomedAllowance struct {
-	mu   sync.Mutex
-	used machine.Usage
-}
-
-// doomedQuota stays well below the unpaid bytes at which a leader begins to apply entries on trial.
-var doomedQuota = machine.Quota{Actions: 3600, Bytes: 4 << 20}
-
-// take counts an action of so many bytes, and reports false if there is no room for it.
-func (a *doomedAllowance) take(size int, now machine.Stamp) bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.used.Charge(doomedQuota, size, now) == 0
 }

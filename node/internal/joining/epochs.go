@@ -97,7 +97,7 @@ func askLinks(ctx context.Context, h *p2p.Host, log *slog.Logger, inv membership
 	return longestChain(members, chains)
 }
 
-// linksAt returns one member's links, as far as they come and verify. A member of an earlier release gives none.
+// linksAt returns one member's links, as far as they come and verify.
 func linksAt(ctx context.Context, h *p2p.Host, member string, g membership.Genesis) (links []proof.Leaf, _ error) {
 	trust, err := proof.NewTrust(g)
 	if err != nil {
@@ -129,9 +129,6 @@ func askLinkPage(ctx context.Context, h *p2p.Host, member string, skipped uint64
 		if err == nil {
 			err = canon.Decode(text, &page)
 			return page, err
-		}
-		if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeMalformed {
-			return page, errors.New("it runs release 0.5.0 or earlier")
 		}
 		if sleep.For(ctx, linkWait/10) != nil {
 			return page, err

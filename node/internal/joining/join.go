@@ -47,7 +47,7 @@ type Request struct {
 	Action json.RawMessage `json:"action,omitempty"` // membership.join or membership.confirm; none: only tell the genesis
 	// LinksFrom asks for the links to the present voters, without so many first ones.
 	LinksFrom *uint64 `json:"links_from,omitempty"`
-	// Node asks only whether this node has left the cluster, or would by the invitation. Earlier releases refuse it.
+	// Node asks only whether this node has left the cluster, or would by the invitation.
 	Node string `json:"node,omitempty"`
 }
 
@@ -57,9 +57,9 @@ type Response struct {
 	Peers   []datadir.Peer  `json:"peers"`
 	// NeedsFirstVoters: the node can verify the cluster's state only with a copy of migrate.FirstVotersFile.
 	NeedsFirstVoters bool `json:"needs_first_voters,omitempty"`
-	// UnconfirmedFor is the operator that has yet to confirm the node; from state-machine version 4.
+	// UnconfirmedFor is the operator that has yet to confirm the node.
 	UnconfirmedFor string `json:"unconfirmed_for,omitempty"`
-	// These are sent only on request, because earlier releases refuse unknown fields.
+	// These answer LinksFrom.
 	Links     []proof.Leaf `json:"links,omitempty"`
 	MoreLinks bool         `json:"more_links,omitempty"`
 }

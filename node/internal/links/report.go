@@ -19,7 +19,7 @@ func fingerprintOf(id string) fingerprint {
 }
 
 // A Report maps each member that a node reaches to the first hop: the member itself, or a relay.
-// It is nil for a node that sends none, as in release 0.4.0.
+// It is nil for a node that has sent none.
 type Report map[fingerprint]fingerprint
 
 const (

@@ -29,8 +29,7 @@ func (mon *Monitor) judgeLinks() {
 	mon.links.Store(links.New(members, mon.links.Load()))
 }
 
-const brokenLinkFix = "check the network and the firewalls between them; they need a direct link, or a member that reaches both, " +
-	"and nodes of release 0.4.0 take no part in relaying"
+const brokenLinkFix = "check the network and the firewalls between them; they need a direct link, or a member that reaches both"
 
 // linkProblems names the voters that run but do not reach each other.
 func (mon *Monitor) linkProblems() []api.Problem {

@@ -106,20 +106,18 @@ func (a *Admission) admit(ctx context.Context, batch []*Pending) []*Pending {
 // the voters take for censorship. The voters' own check decides then.
 func (a *Admission) mustOrder(w *Pending, refusal error) bool {
 	r, refused := machine.IsRefusal(refusal)
-	if a.Check == nil || !refused {
+	if a.Check == nil || !refused || !w.Watched {
 		return false
 	}
 	admitted := func() bool {
 		answer, _, err := a.Check(w.Action, refusal)
 		return answer == nil && err == nil
 	}
-	overQuota, began := r.Code == machine.CodeOverQuota, time.Now()
 	switch {
-	case overQuota && w.Watched:
+	case r.Code == machine.CodeOverQuota:
 		return admitted()
-	case overQuota: // voters of release 0.4.0 do not mark what they watch
-		return a.budgets.Spend(peerwork.Exceptions, w.Lane(), 1, began) && admitted()
-	case r.Passes() && w.Watched: // the check may need a trial, so its milliseconds count too
+	case r.Passes(): // the check may need a trial, so its milliseconds count too
+		began := time.Now()
 		defer func() { a.budgets.Charge(peerwork.Exceptions, w.Lane(), int(time.Since(began).Milliseconds()), began) }()
 		return a.budgets.Spend(peerwork.Exceptions, w.Lane(), 1, began) && admitted()
 	}

@@ -5,7 +5,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -19,7 +18,6 @@ const (
 	maxPacedBytes   = 64 << 10              // of one batch, so that the further ones add little to what a leader holds
 	leastForwardGap = 2 * time.Millisecond  // a shorter interval is not worth a timer
 	mostForwardGap  = 25 * time.Millisecond // so that one late response delays little
-	unpacedFor      = time.Minute           // after a refusal: a leader of release 0.4.0 takes fewer batches
 )
 
 // Forwarder sends actions to the leader: at once when few batches are under
@@ -39,26 +37,20 @@ type lane struct {
 
 	gap      time.Duration // between batches; the watched lane has none
 	launched time.Time
-	refused  time.Time // when the leader last had too many batches
 	timer    *time.Timer
 }
 
 // next is how long the next batch waits. It is not ok if it must wait for a response.
 func (l *lane) next() (wait time.Duration, ok bool) {
-	if l.gap < leastForwardGap || l.flights == 0 || l.queue.Bytes() > maxPacedBytes || time.Since(l.refused) < unpacedFor {
+	if l.gap < leastForwardGap || l.flights == 0 || l.queue.Bytes() > maxPacedBytes {
 		return 0, l.flights < wire.MaxForwards
 	}
 	return l.gap - time.Since(l.launched), l.flights < wire.MaxPacedForwards
 }
 
 // returned adapts the gap to a batch's round trip. One flight is spare for a late response.
-func (l *lane) returned(trip time.Duration, err error) {
-	switch {
-	case err == nil:
-		l.gap += (min(trip/(wire.MaxPacedForwards-1), mostForwardGap) - l.gap) / 4
-	case wire.CodeOf(err) == wire.CodeBusy:
-		l.refused = time.Now()
-	}
+func (l *lane) returned(trip time.Duration) {
+	l.gap += (min(trip/(wire.MaxPacedForwards-1), mostForwardGap) - l.gap) / 4
 }
 
 // NewForwarder returns a forwarder that has nothing queued.
@@ -101,8 +93,8 @@ func (f *Forwarder) launch(leader string, l *lane) {
 			f.mu.Lock()
 			defer f.mu.Unlock()
 			l.flights--
-			if !batch[0].Watched {
-				l.returned(time.Since(began), err)
+			if err == nil && !batch[0].Watched {
+				l.returned(time.Since(began))
 			}
 			f.launch(leader, l)
 		})
@@ -138,10 +130,6 @@ func (f *Forwarder) fly(leader string, batch []*propose.Pending) error {
 		request = wire.AppendBytes(request, w.Action)
 	}
 	reply, err := f.calls.Call(leader, request)
-	if request[0] == wire.AskUrgent && wire.CodeOf(err) == machine.CodeMalformed { // a leader of release 0.4.0
-		request[0] = wire.AskSubmit
-		reply, err = f.calls.Call(leader, request)
-	}
 	results := make([]wire.Result, len(batch))
 	if err == nil {
 		err = wire.DecodeResults(reply, results)

@@ -5,7 +5,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -19,16 +18,11 @@ func TestAFollowerSpacesSmallBatchesOverALongRoundTrip(t *testing.T) {
 			t.Error("a short link gets more batches")
 		}
 		for range 100 {
-			l.returned(time.Minute, nil)
+			l.returned(time.Minute)
 		}
 		if wait, ok := l.next(); !ok || wait.Round(time.Millisecond) != mostForwardGap {
 			t.Errorf("on a long link: %v, %t", wait, ok)
 		}
-		l.returned(0, &machine.Refusal{Code: wire.CodeBusy})
-		if _, ok := l.next(); ok {
-			t.Error("a leader that has refused gets more batches")
-		}
-		time.Sleep(unpacedFor)
 		l.flights = wire.MaxPacedForwards
 		if _, ok := l.next(); ok {
 			t.Error("it sends more batches than a leader takes")

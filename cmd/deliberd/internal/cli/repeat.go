@@ -139,7 +139,10 @@ func KeptGenesis(path string, g membership.Genesis, created, nonce string) (memb
 	if err != nil {
 		return g, false
 	}
-	g.CreatedAt, g.Nonce = cmp.Or(created, there.CreatedAt), cmp.Or(nonce, there.Nonce)
+	g.CreatedAt = cmp.Or(created, there.CreatedAt)
+	if nonce == "" || nonce == there.Nonce {
+		g.Nonce = there.Nonce
+	}
 	return there, bytes.Equal(g.Payload(), there.Payload())
 }
 

@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -15,7 +14,6 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/sys/disk"
@@ -144,6 +142,9 @@ func (a *app) genesisNew() *cobra.Command {
 			if err := g.Validate(); err != nil {
 				return err
 			}
+			if g.Nonce, err = versionedNonce(g.Nonce); err != nil {
+				return err
+			}
 			if v != nil {
 				a.warnOfLostVotes(g, v)
 			}
@@ -170,12 +171,6 @@ func (a *app) genesisNew() *cobra.Command {
 	f.IntVar(&params.MaxPrincipalsPerOperator, "max-principals", params.MaxPrincipalsPerOperator, "maximum number of active agents and humans per operator (default 0, no limit)")
 	f.Int64Var(&params.DumpEvery, "dump-every", params.DumpEvery, "log entries between the signed state snapshots that joining nodes start from; the interval grows with the log")
 	return cmd
-}
-
-func newNonce() (string, error) {
-	raw := make([]byte, 32)
-	_, err := rand.Read(raw)
-	return membership.Nonce(fsm.Version, raw), err
 }
 
 // addFounders adds the founders' files to a genesis, and this machine's node if its operator is named.

@@ -83,9 +83,9 @@ func (w *world) erase() {
 }
 
 // stepClock moves all nodes' clocks past a round's deadline. A short step stays, as after a sleep.
-// A long one is an error that is corrected, which takes version 3.
+// A long one is an error that is corrected.
 func (w *world) stepClock() {
-	step, corrected := 2*time.Minute, w.version >= 3 && !w.chance(3)
+	step, corrected := 2*time.Minute, !w.chance(3)
 	if corrected {
 		step = 8 * time.Hour
 	}

@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
@@ -11,16 +12,16 @@ import (
 	"github.com/deliberd/deliberd/membership"
 )
 
-// found starts a cluster of one to four voters, a third of them at state-machine version 2.
+// found starts a cluster of one to four voters, a third of them at the state-machine version before this build's.
 func (w *world) found() {
 	m := w.newMachine(w.newArchiveDisk())
 	w.keys, w.version = w.path("keys"), fsm.Version
 	if w.chance(3) {
-		w.version, w.speaks = 2, 2
+		w.version, w.speaks = fsm.Version-1, fsm.Version-1
 	}
 	w.note("found a cluster on %s, at version %d", m, w.version)
-	if w.version == 2 {
-		w.must(w.setUp(m, "init", "--genesis", w.genesisAtVersion2(m)))
+	if w.version < fsm.Version {
+		w.must(w.setUp(m, "init", "--genesis", w.earlierGenesis(m)))
 	} else {
 		w.must(w.setUp(m, "init", "--operator", operator))
 	}
@@ -30,13 +31,16 @@ func (w *world) found() {
 	}
 }
 
-func (w *world) genesisAtVersion2(m *machine) string {
+// earlierGenesis is a genesis as the last release writes it.
+func (w *world) earlierGenesis(m *machine) string {
 	run := func(result any, args ...string) { w.must(w.command(result, append(args, "--keys", w.keys)...)) }
 	genesis := w.path("first.json")
 	var founder json.RawMessage
 	run(nil, "agent", "new", operator)
 	run(&founder, "genesis", "founder", "--as", operator, "--data", m.Data(), "--listen", m.Listen)
-	run(nil, "genesis", "new", w.writeFile(w.path("founder.json"), founder), "--name", "lab", "--out", genesis, "--nonce", membership.Nonce(2, make([]byte, 16)))
+	run(nil, "genesis", "new", w.writeFile(w.path("founder.json"), founder), "--name", "lab", "--out", genesis)
+	now, earlier := membership.Nonce(fsm.Version, nil), membership.Nonce(w.version, nil)
+	w.writeFile(genesis, bytes.Replace(w.readFile(genesis), []byte(now), []byte(earlier), 1))
 	run(nil, "genesis", "sign", genesis, "--as", operator)
 	return genesis
 }

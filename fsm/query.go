@@ -11,11 +11,11 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// Kinds lists every kind of action, by name.
+// Kinds lists every kind of action that clients can send, by name.
 func (f *FSM) Kinds() []machine.Kind {
 	out := make([]machine.Kind, 0, len(f.kinds))
 	for _, h := range f.kinds { // order: sorted below
-		if !h.former {
+		if !h.former && h.kind.Name != switchKind {
 			out = append(out, h.kind)
 		}
 	}

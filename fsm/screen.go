@@ -67,7 +67,7 @@ func (s *screen) authenticate(it *prepared, verify func()) (*machine.Refusal, er
 // permit checks that the action's kind exists, and that its sender and key may send it.
 func (s *screen) permit(a sign.Action) (handler, *machine.Refusal, error) {
 	h, ok := s.f.kinds[a.Kind]
-	if !ok || h.kind.Since > s.version && a.Kind != recoverKind {
+	if !ok || !exists(h.kind, s.version) {
 		return handler{}, unknownKind(a.Kind), nil
 	}
 	refusal, err := s.maySend(a.Actor, h.kind)
@@ -86,6 +86,21 @@ func (s *screen) permit(a sign.Action) (handler, *machine.Refusal, error) {
 // recoverKind is membership's action that continues after the loss of a quorum. It applies
 // under every version, because such a cluster cannot upgrade first. No node orders it.
 const recoverKind = "membership.recover"
+
+// switchKind is membership's action that takes a cluster to [feature.OldestServed]. It exists only below that
+// version, where nodes serve no client, so [FSM.Kinds] does not list it.
+const switchKind = "membership.switch"
+
+// exists reports whether a version has a kind of action.
+func exists(kind machine.Kind, version uint64) bool {
+	switch kind.Name {
+	case recoverKind:
+		return true
+	case switchKind:
+		return version < feature.OldestServed
+	}
+	return kind.Since <= version
+}
 
 func unknownKind(kind string) *machine.Refusal {
 	return machine.Refuse(machine.CodeUnknownKind, "rpc.discover lists the kinds", "no machine takes %.64q", kind)

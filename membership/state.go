@@ -28,6 +28,7 @@ import (
 //	c/<change>               changeRecord, while approvals are missing
 //	d/<change>               empty: an id that a change has or had; from version 4
 //	k/<x>                    empty: a key somebody has or had
+//	s/<node>                 empty: a node that has asked for the switch to version 5; until that switch
 //	x/<stamp>/i/<x>          empty: when an invitation expires
 //	x/<stamp>/c/<change>     empty: when a pending change expires
 //	x/<0>/m/<sha256>         empty: the state was converted from data format 1, and no entry has logged that yet
@@ -44,6 +45,7 @@ const (
 	prefixChange     = "c/"
 	prefixChangeID   = "d/"
 	prefixKey        = "k/"
+	prefixSwitch     = "s/"
 	prefixExpiry     = "x/"
 	prefixConverted  = "m/"
 )

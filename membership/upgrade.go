@@ -251,11 +251,16 @@ func (s *step) upgradeTo(c *changeRecord) error {
 	if err != nil {
 		return missing("version of change", c.Change)
 	}
+	return s.raiseVersion(Upgraded{Version: version, Without: c.Without})
+}
+
+// raiseVersion logs a new version, which holds from the next entry on, and ends all requests for an upgrade.
+func (s *step) raiseVersion(to Upgraded) error {
 	if err := s.dropUpgrades(); err != nil {
 		return err
 	}
-	s.Emit("membership.upgraded", c.Subject, Upgraded{Version: version, Without: c.Without})
-	return s.putUint(keyVersion, version)
+	s.Emit("membership.upgraded", strconv.FormatUint(to.Version, 10), to)
+	return s.putUint(keyVersion, to.Version)
 }
 
 // pendingUpgrades lists the requests that wait. Before [feature.Backers] there is at most one.

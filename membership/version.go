@@ -32,7 +32,7 @@ func (g Genesis) FSMVersion() uint64 {
 
 // migratedVersion is the version to which a cluster at version 1 is raised without
 // an operator's request. It is a rule of version 1, and does not follow later versions:
-// those need [KindUpgrade].
+// those need [KindSwitch] or [KindUpgrade].
 const migratedVersion = 2
 
 // migrate raises a cluster from version 1 once every member has announced a build

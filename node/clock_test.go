@@ -2,48 +2,45 @@ package node
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/internal/nodetest"
 )
 
-// steppedSolo runs a node at a state-machine version, and lets the test move its clock.
-func steppedSolo(t *testing.T, version uint64) (*solo, *atomic.Int64) {
+// Versions 1 and 2 do not record which responses they have forgotten, so their time cannot be set back after the switch.
+func TestANodeSaysThatTheTimeOfAnEarlierVersionIsAheadAndARestoreSetsItBack(t *testing.T) {
 	t.Parallel()
-	s, ahead := founded(t), new(atomic.Int64)
-	next, voter := s.beside()
-	g := s.Genesis
-	g.Nonce, g.Voters, g.Signatures = membership.Nonce(version, make([]byte, 32)), []membership.Voter{voter}, nil
-	s.Must(g.SignBy(s.Operator.Key()))
-	s.Must(Found(next.cfg.Dir, g))
-	next.Genesis, next.Operator = g, client.IdentityOf(g.Hash(), "op", s.Operator.Key())
-	next.cfg.Speaks, next.cfg.Clock = version, func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
-	next.start()
-	return next, ahead
-}
-
-func (s *solo) writeAhead(ahead *atomic.Int64) {
-	s.Helper()
-	ahead.Store(int64(8 * time.Hour))
-	_, err := s.Node.core.Act(s.Ctx, string(membership.KindAnnounce), membership.Announce{Addrs: s.Node.Addrs(), Speaks: s.Node.parts.FSM.Speaks()})
-	s.Must(err)
-}
-
-func TestARestoreSetsBackTheTimeOfAnEarlierVersion(t *testing.T) {
 	for _, version := range []uint64{1, 2} {
 		t.Run(fmt.Sprint(version), func(t *testing.T) {
-			s, ahead := steppedSolo(t, version)
-			s.writeAhead(ahead)
+			t.Parallel()
+			s, ahead := foundedAt(t, version, 1)[0], new(atomic.Int64)
+			s.cfg.Clock = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+			ahead.Store(int64(8 * time.Hour))
+			s.start()
 			ahead.Store(0)
-			_, err := s.As(s.Operator).Do(s.Ctx, "agora.propose", nodetest.OneVote)
-			wantCode(t, "a write before the restore", err, machine.CodeIDTooOld)
 
-			s.cfg.Speaks = 0
+			s.Await(func() bool {
+				return slices.ContainsFunc(s.Node.monitor.Problems(), func(p api.Problem) bool {
+					return p.Code == "cluster_time_ahead" && strings.Contains(p.Fix, "restore")
+				})
+			})
+			st, err := s.Node.Status(s.Ctx)
+			s.Must(err)
+			if st.Ready || !strings.Contains(st.Unready, "cluster time is 7h5") && !strings.Contains(st.Unready, "cluster time is 8h0m0s") {
+				t.Errorf("ready: %v, %q", st.Ready, st.Unready)
+			}
+			_, err = s.As(s.Operator).Do(s.Ctx, "agora.propose", nodetest.OneVote)
+			wantCode(t, "a write before the restore", err, machine.CodeIDTooOld)
+			if text := fmt.Sprint(err); strings.Contains(text, "sender") || !strings.Contains(text, "cluster time is") {
+				t.Errorf("the refusal does not blame cluster time: %v", err)
+			}
+
 			restored := (&fixture{solo: s}).restored(s.backup())
 			restored.Await(func() bool { return len(restored.Node.monitor.Problems()) == 0 })
 			answer, err := restored.As(restored.Operator).Do(s.Ctx, "agora.propose", nodetest.OneVote)

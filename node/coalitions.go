@@ -25,6 +25,7 @@ import (
 
 // hostingCore is what the host, seats and rooms need of the core.
 type hostingCore interface {
+	CheckServing() error
 	ViewFinal(func(machine.Tx) error) error
 	Settled(context.Context) error
 	CatchUpAttested(context.Context) error
@@ -40,7 +41,6 @@ type hostingCore interface {
 type coalitionHost struct {
 	mount
 	core    hostingCore
-	whole   func() error // refuses while the state is being repaired
 	service *hosting.Service
 }
 
@@ -95,7 +95,7 @@ var shown = func(_ *fsm.FSM, own machine.Tx) machine.Tx { return own }
 // read hands over the final state of machine coalition, at this node's time:
 // what has expired by now is expired, whether or not an entry has said so.
 func (h *coalitionHost) read(f func(host.Reader) error) error {
-	if err := h.whole(); err != nil {
+	if err := h.core.CheckServing(); err != nil {
 		return err
 	}
 	return h.core.ViewFinal(func(tx machine.Tx) error {
@@ -105,7 +105,7 @@ func (h *coalitionHost) read(f func(host.Reader) error) error {
 		}
 		age := func() (int64, error) {
 			kept, _, err := h.fsm.View(tx, retention.Name)
-			if err != nil || ctx.Version < feature.CoalitionArchives { // earlier versions archive no Coalition
+			if err != nil {
 				return 0, err
 			}
 			st, err := retention.Read(kept)
@@ -125,14 +125,11 @@ func (h *coalitionHost) read(f func(host.Reader) error) error {
 // keepCoalitions does what the host owes its Coalitions and no request waits for.
 // Each duty keeps its own pace: a slow Steward holds up no signature.
 func (h *coalitionHost) keepCoalitions() {
-	served := h.service
-	h.life.Run(served.Deliver)
-	for _, duty := range []struct {
-		every time.Duration
-		do    func(context.Context) error
-	}{{250 * time.Millisecond, served.Speak}, {250 * time.Millisecond, served.Agree}, {250 * time.Millisecond, served.Judge}, {time.Second, served.Duties}} {
-		h.life.Go(func() { h.repeat(duty.every, duty.do) })
-	}
+	h.run(h.service.Deliver)
+	h.runEvery(250*time.Millisecond, h.service.Speak)
+	h.runEvery(250*time.Millisecond, h.service.Agree)
+	h.runEvery(250*time.Millisecond, h.service.Judge)
+	h.runEvery(time.Second, h.service.Duties)
 }
 
 func (h *coalitionHost) replicatesSeats() (bool, error) {

@@ -77,7 +77,7 @@ type Config struct {
 	Machines []machine.Machine
 	// Speaks is the highest version of the state machine that the program
 	// speaks; 0: that of this build. Programs with machines of their own count
-	// their own versions.
+	// their own versions. A node does not start with a value from 1 to 4.
 	Speaks uint64
 	// Timing of Raft; zero fields take raftpath's defaults.
 	Timing raftpath.Timing

@@ -63,7 +63,9 @@ func TestAnEventThatTheCallerMayNotReadIsNotFound(t *testing.T) {
 }
 
 func TestEventsOfOneSubjectAreToldApartByTheirCallAndTheirOrder(t *testing.T) {
-	current, _ := steppedSolo(t, fsm.Version)
+	t.Parallel()
+	current := founded(t)
+	current.start()
 	y := &fixture{solo: current}
 	call := object{"type": "tool_call", "id": "c", "server": "s", "tool": "pay", "arguments": object{}}
 	hash, _ := canon.HexHash(call)

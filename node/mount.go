@@ -24,6 +24,8 @@ type mount struct {
 	idle    *idle.Monitor
 	fsm     *fsm.FSM
 	onCall  func(method, code string) // counts a request
+
+	switched <-chan struct{} // see [core.Core.Switched]
 }
 
 // newMount begins a lifetime that ends when the core stops. The node waits for it before it closes the store.
@@ -33,8 +35,24 @@ func (n *Node) newMount() mount {
 	n.mounted = append(n.mounted, life)
 	return mount{
 		life: life, cfg: n.cfg, self: n.ID(), cluster: n.cluster, log: n.log,
-		idle: n.parts.Idle, fsm: n.parts.FSM, onCall: n.metrics.Call,
+		idle: n.parts.Idle, fsm: n.parts.FSM, onCall: n.metrics.Call, switched: n.core.Switched(),
 	}
+}
+
+// run starts a feature's background work once the node serves, so that no feature acts under an old version's rules.
+func (m *mount) run(work func(context.Context)) {
+	m.life.Run(func(ctx context.Context) {
+		select {
+		case <-m.switched:
+			work(ctx)
+		case <-ctx.Done():
+		}
+	})
+}
+
+// runEvery is [mount.run] for work that is repeated.
+func (m *mount) runEvery(every time.Duration, do func(context.Context) error) {
+	m.run(func(context.Context) { m.repeat(every, do) })
 }
 
 // peerNetwork lets a feature speak a protocol of its own with the other members.

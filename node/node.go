@@ -61,6 +61,7 @@ type parts struct {
 // A directory of the first release is migrated first. Start then blocks until every
 // voter of the cluster has been started, or ctx ends: start such nodes concurrently.
 //
+// A cluster below state-machine version 5 switches to that version by itself, and is not ready before.
 // A node whose state is damaged fetches it from the other voters, and is not ready meanwhile.
 func Start(ctx context.Context, cfg Config) (*Node, error) {
 	n, err := launch(ctx, cfg.withDefaults(), make(chan error, 1))

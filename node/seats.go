@@ -30,8 +30,8 @@ func mountSeats(m mount, h *coalitionHost, network peerNetwork) (*seats.Service,
 		return nil, fmt.Errorf("%s: %w", seatKeysDir, err)
 	}
 	network.Handle(seats.Protocol, service.Serve)
-	m.life.Go(func() { m.repeat(time.Second, service.Fetch) })
-	m.life.Go(func() { m.repeat(time.Second, service.Erase) })
+	m.runEvery(time.Second, service.Fetch)
+	m.runEvery(time.Second, service.Erase)
 	return service, nil
 }
 

@@ -77,7 +77,7 @@ func (n *Node) runBackground() {
 func (n *Node) mountServices(w *watchers) (err error) {
 	p, c := n.parts, &n.coalitions
 	anchors := &anchorer{self: n.ID(), genesis: p.Genesis, core: n.core, finality: p.Finality}
-	c.host = &coalitionHost{mount: n.newMount(), core: n.core, whole: p.Repair.Whole}
+	c.host = &coalitionHost{mount: n.newMount(), core: n.core}
 	c.host.open(p.Keys.Identity, n.URL(), anchors, w)
 	w.hosting.Store(c.host.service)
 	c.host.keepCoalitions()
@@ -89,7 +89,7 @@ func (n *Node) mountServices(w *watchers) (err error) {
 		return err
 	}
 	w.rooms.Store(c.rooms)
-	forRooms.life.Run(c.rooms.Run)
+	forRooms.run(c.rooms.Run)
 	key, err := webhookKey(p.Keys.Identity)
 	if err != nil {
 		return err

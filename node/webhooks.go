@@ -84,7 +84,7 @@ func (s *webhookSource) start(key sign.Key) {
 		},
 		Leads: s.core.Leads,
 	})
-	s.life.Run(s.sender.Run)
+	s.run(s.sender.Run)
 }
 
 // keysOfWebhooks is where receivers in any language find the keys with which the voters

@@ -81,10 +81,15 @@ func expect[B, R any](w *world, want, actor string, kind machine.ActionOf[B, R],
 	return out
 }
 
-func look[P, R any](w *world, query machine.QueryOf[P, R], params P) (out R) {
+func look[P, R any](w *world, query machine.QueryOf[P, R], params P) R {
+	w.Helper()
+	return lookAs(w, "b", query, params)
+}
+
+func lookAs[P, R any](w *world, reader string, query machine.QueryOf[P, R], params P) (out R) {
 	w.Helper()
 	err := w.store.View(func(tx machine.Tx) error {
-		text, err := w.f.Query(tx, string(query), "b", canon.MustMarshal(params))
+		text, err := w.f.Query(tx, string(query), reader, canon.MustMarshal(params))
 		if err != nil {
 			return err
 		}

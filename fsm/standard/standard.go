@@ -40,6 +40,7 @@ func Methods() map[string]machine.Method {
 			all[method.Name] = method
 		}
 	}
+	delete(all, string(membership.KindSwitch)) // no client can send it
 	return all
 }
 

@@ -15,7 +15,6 @@ import (
 	"github.com/deliberd/deliberd/internal/demo"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
-	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -132,24 +131,6 @@ func TestTheCloseRoundStaysCloseWhenItsOutcomeHasMovedTheRatings(t *testing.T) {
 			t.Fatalf("%v:\n%s", err, &told)
 		}
 		checkCloseRound(t, c, r.Rounds[1], told.String())
-	}
-}
-
-// A directory that the first release's deliberd dev has made stays at version 1 until it is upgraded.
-func TestTheCloseRoundIsPlayedUnderTheFirstRules(t *testing.T) {
-	first := func(_ int, n *node.Config) { n.Speaks = 1 }
-	c := testcluster.Start(t, embedded.Config{Nodes: 1, Dir: t.TempDir(), Tune: first})
-	members := map[string]*client.Identity{}
-	if err := demo.Cast(t.Context(), c, members); err != nil {
-		t.Fatal(err)
-	}
-	var told bytes.Buffer
-	r, err := demo.Play(t.Context(), c, members, &told)
-	if err != nil || r.Call != nil {
-		t.Fatalf("%v:\n%s", err, &told)
-	}
-	if round := r.Rounds[1]; len(round.Certificate.SignedBy) != 1 || !slices.Equal(round.Outcome.Vindicated, []string{"ada"}) {
-		t.Errorf("the close round lacks its signer or its vindicated dissent:\n%s", &told)
 	}
 }
 

@@ -16,10 +16,10 @@ import (
 )
 
 // steppedLab has voters whose clocks step together.
-func steppedLab(t *testing.T, voters int, speaks uint64) (*lab, *atomic.Int64) {
+func steppedLab(t *testing.T, voters int) (*lab, *atomic.Int64) {
 	ahead := new(atomic.Int64)
 	return newLabOf(t, voters, quick, func(_ int, c *node.Config) {
-		c.Speaks, c.Clock = speaks, func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+		c.Clock = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	}), ahead
 }
 
@@ -48,7 +48,7 @@ func (l *lab) timeProblem(i int) (p api.Problem) {
 func TestWritesAndDeadlinesWorkAgainAfterTheClocksWereAhead(t *testing.T) {
 	for _, voters := range []int{1, 3, 4} {
 		t.Run(fmt.Sprint(voters), virtual(func(t *testing.T) {
-			l, ahead := steppedLab(t, voters, 0)
+			l, ahead := steppedLab(t, voters)
 			_, err := l.propose("asleep", 30*time.Minute)
 			l.must(err)
 			if voters > 1 { // it misses all of it, and has to take entries from the future afterwards
@@ -81,24 +81,5 @@ func TestWritesAndDeadlinesWorkAgainAfterTheClocksWereAhead(t *testing.T) {
 				t.Error("the problem stays")
 			}
 		}))
-	}
-}
-
-func TestANodeSaysThatClusterTimeIsAheadAndCannotGoBack(t *testing.T) {
-	if ranVirtually(t, TestANodeSaysThatClusterTimeIsAheadAndCannotGoBack) {
-		return
-	}
-	l, ahead := steppedLab(t, 1, 2)
-	ahead.Store(int64(8 * time.Hour))
-	if _, err := l.propose("ahead", time.Hour); client.CodeOf(err) != machine.CodeIDTooOld {
-		t.Fatal(err)
-	}
-	ahead.Store(0)
-	l.await("the way back", func() bool { return strings.Contains(l.timeProblem(0).Fix, "restore") })
-	if st := l.status(l.Node(0)); st.Ready || !strings.Contains(st.Unready, "cluster time is 7h5") && !strings.Contains(st.Unready, "cluster time is 8h0m0s") {
-		t.Errorf("ready: %v, %q", st.Ready, st.Unready)
-	}
-	if _, err := l.propose("after", time.Hour); client.CodeOf(err) != machine.CodeIDTooOld || strings.Contains(err.Error(), "sender") || !strings.Contains(err.Error(), "cluster time is") {
-		t.Error(err)
 	}
 }

@@ -5,7 +5,6 @@
 package embedded
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -27,6 +26,7 @@ import (
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/machine"
@@ -265,7 +265,9 @@ func (c *Cluster) tuneFounders() (version uint64) {
 	for i := range c.plan.Nodes {
 		cfg := c.tuned(i)
 		c.founders[i] = cfg
-		version = min(version, cmp.Or(cfg.Speaks, version))
+		if cfg.Speaks >= feature.OldestServed { // a lower value is the default, or one that the node refuses
+			version = min(version, cfg.Speaks)
+		}
 	}
 	return version
 }

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/sign"
@@ -96,38 +95,4 @@ func TestAnExpelledOperatorsVotersLeaveTogetherAndTheLogStaysProvable(t *testing
 		t.Errorf("%+v", after)
 	}
 	l.prove(after.Epoch)
-}
-
-// The cluster goes on without one old build, so that exactly a quorum is left to end the epoch.
-func TestAfterTheUpgradeProofsCountAnUnconfirmedVoterAsItsInviters(t *testing.T) {
-	speaks := []uint64{3, 3, 3, 3}
-	l := newLab(t, quick, func(i int, c *node.Config) { c.Speaks = speaks[i] })
-	l.addOperator("e")
-	l.startVoter(embedded.OperatorID, "e", nil)
-	install := func(i int) {
-		speaks[i] = 0
-		l.must(l.Kill(i))
-		l.must(l.Revive(l.ctx, i))
-		l.must(l.WaitReady(l.ctx))
-	}
-	for i := range 3 {
-		install(i)
-	}
-	before, old := l.status(l.Node(0)).Epoch, l.Node(3)
-	founder := l.as(embedded.OperatorID, l.urls[0])
-	_, _, err := client.Do(l.ctx, founder, membership.KindUpgrade, membership.Upgrade{Version: 4, Without: []string{old.ID()}})
-	l.must(err)
-	l.await("the next epoch", func() bool { return l.status(l.Node(0)).Epoch > before })
-
-	answer, err := l.as("ada", l.urls[0]).Do(l.ctx, string(acp.KindSubmit), submission)
-	l.must(err)
-	p, err := l.Node(0).Prove(l.ctx, "ada", api.Wanted{Action: answer.ActionID})
-	l.must(err)
-	got, err := l.trust().Check(p)
-	l.must(err)
-	if got.Epoch != before+1 || len(got.Signers) != 4 || !slices.Equal(got.Operators, []string{embedded.OperatorID}) {
-		t.Errorf("in epoch %d, %v have signed for %v", got.Epoch, got.Signers, got.Operators)
-	}
-	install(3)
-	l.agree(l.living()...)
 }

@@ -104,7 +104,7 @@ func TestALivingClusterGoesOverToALaterVersion(t *testing.T) {
 }
 
 func TestANewClusterStartsAtTheLatestVersionThatItsProgramSupports(t *testing.T) {
-	for speaks, want := range map[uint64]uint64{0: fsm.Version, 2: 2, fsm.Version + 1: fsm.Version} {
+	for speaks, want := range map[uint64]uint64{0: fsm.Version, 5: 5, fsm.Version + 1: fsm.Version} {
 		t.Run(fmt.Sprint("speaks ", speaks), func(t *testing.T) {
 			l := newLabOf(t, 1, quick, func(_ int, c *node.Config) {
 				c.Speaks = speaks

@@ -142,7 +142,7 @@ func newQuartet(t *testing.T, dir string) *quartet {
 	keys := filepath.Join(dir, "attest")
 	own, err := bftpath.NewAttestKey(rand.Reader, keys)
 	q.must(err)
-	g := membership.Genesis{V: membership.GenesisVersion, Name: "four", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), Nonce: "AAAAAAAAAAAAAAAAAAAAAA", Params: membership.DefaultParameters(),
+	g := membership.Genesis{V: membership.GenesisVersion, Name: "four", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), Nonce: membership.Nonce(fsm.Version, make([]byte, 16)), Params: membership.DefaultParameters(),
 		Operators: []membership.Operator{{ID: "op", JWK: q.operator.Public().JWK()}},
 		Voters:    []membership.Voter{{Node: q.node.Public().PeerID(), Operator: "op", PBFTKey: q.key().Public().X(), AttestKey: own.X()}}}
 	signers := map[string]ed25519.PrivateKey{}

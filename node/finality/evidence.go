@@ -8,7 +8,6 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/merkle"
@@ -68,7 +67,7 @@ func (e *exporter) read(tx machine.Tx, text []byte) error {
 	if e.account, err = deliberatic.ReadChain(chain); err != nil {
 		return err
 	}
-	own, now, err := e.service.cfg.FSM.View(tx, deliberatic.Name)
+	own, _, err := e.service.cfg.FSM.View(tx, deliberatic.Name)
 	if err != nil {
 		return err
 	}
@@ -82,8 +81,7 @@ func (e *exporter) read(tx machine.Tx, text []byte) error {
 	e.decided, err = find(tx, seq, func(r fsm.Record) bool {
 		return r.Type == deliberatic.DecidedEvent && r.Subject == e.account.Round.ID
 	})
-	// Under version 1 some node may be of a release that cannot verify outcomes.
-	if err != nil || e.signed.Actions == nil || now.Version < feature.ExportedOutcomes {
+	if err != nil || e.signed.Actions == nil {
 		return err
 	}
 	times, err := deliberatic.OutcomeTimes(own, e.account.Round.ID)

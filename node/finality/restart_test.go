@@ -69,7 +69,7 @@ func (s *single) found(keys, state string) {
 	s.operator, s.node = s.key(), s.key()
 	attests, err := bftpath.NewAttestKey(rand.Reader, keys)
 	s.must(err)
-	g := membership.Genesis{V: membership.GenesisVersion, Name: "alone", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), Nonce: "AAAAAAAAAAAAAAAAAAAAAA", Params: membership.DefaultParameters(),
+	g := membership.Genesis{V: membership.GenesisVersion, Name: "alone", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), Nonce: membership.Nonce(fsm.Version, make([]byte, 16)), Params: membership.DefaultParameters(),
 		Operators: []membership.Operator{{ID: "op", JWK: s.operator.Public().JWK()}},
 		Voters:    []membership.Voter{{Node: s.node.Public().PeerID(), Operator: "op", PBFTKey: s.key().Public().X(), AttestKey: attests.X()}}}
 	s.must(g.SignBy(s.operator))

@@ -10,10 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/sys/keyed"
@@ -29,7 +27,7 @@ const (
 	SpoolName = "archive-spool" // holds files until they have their proof and that disk takes them
 )
 
-// UnprovenDir is the spool of the plain layout, in the archive directory.
+// UnprovenDir is where releases up to 0.5.0 may have left files without a proof, in the archive directory.
 const UnprovenDir = "unproven"
 
 // patience is how long the archive disk may take for one operation.
@@ -46,7 +44,7 @@ func Name(g membership.Genesis, logged retention.Logged) string {
 	return fmt.Sprintf("%010d-%x%s", logged.Segment, sum[:8], Extension)
 }
 
-// PlainName is the name of a file in the spool, and in the plain layout.
+// PlainName is the name of a file in the spool. Stored archive directories can have such names too.
 func PlainName(number uint64) string { return fmt.Sprintf("%010d%s", number, Extension) }
 
 // GenesisName is the name under which an archive directory holds the genesis of an earlier cluster.
@@ -59,7 +57,6 @@ type Dir struct {
 	spool, archive *folder
 
 	staged keyed.Map[uint64, []byte] // by number, the encoded segments whose entries are not stored yet
-	plain  atomic.Bool               // new files get the plain layout
 }
 
 // In is the archive of a data directory. Its directories are made with their first files.
@@ -70,10 +67,6 @@ func In(data string, g membership.Genesis) *Dir {
 		archive: &folder{path: filepath.Join(data, DirName), known: map[string]examined{}, patience: patience},
 	}
 }
-
-// SetVersion selects the layout of new files by the attested state-machine version. Files of
-// either layout are always read.
-func (d *Dir) SetVersion(version uint64) { d.plain.Store(version < feature.ArchiveNames) }
 
 // Stage keeps an encoded segment readable that has just left the state. It returns what
 // writes it to the spool, which must succeed before the state without it is stored.
@@ -88,28 +81,15 @@ func (d *Dir) Stage(segment []byte) (write func() error) {
 	}
 }
 
-// Spool writes an encoded segment that has no proof yet. It does not depend on the archive disk:
-// the plain layout prefers that disk, but a file that it refuses still goes to the spool.
+// Spool writes an encoded segment that has no proof yet. It does not depend on the archive disk.
 func (d *Dir) Spool(segment []byte) error {
 	text, err := encode(nil, segment)
 	if err != nil {
 		return err
 	}
-	name := PlainName(archive.NumberOf(segment))
-	if d.plain.Load() && d.writeUnproven(name, text) == nil {
-		return d.spool.remove(name) // a revoked segment of this number, if there is one
-	}
 	d.spool.mu.Lock()
 	defer d.spool.mu.Unlock()
-	return d.spool.write(name, text)
-}
-
-func (d *Dir) writeUnproven(name string, text []byte) error {
-	d.archive.mu.Lock()
-	defer d.archive.mu.Unlock()
-	name = filepath.Join(UnprovenDir, name)
-	delete(d.archive.known, name)
-	return d.archive.write(name, text)
+	return d.spool.write(PlainName(archive.NumberOf(segment)), text)
 }
 
 // Spooled reports whether a segment has not reached the archive directory yet.
@@ -188,12 +168,9 @@ func (d *Dir) Piece(logged retention.Logged, erasures []archive.Erasure, offset 
 // deletes the copy that waited for this. It replaces no sound file.
 func (d *Dir) Keep(logged retention.Logged, file *File) (err error) {
 	name, plain := Name(d.genesis, logged), PlainName(logged.Segment)
-	if d.plain.Load() && slices.Contains([]string{"", logged.Key()}, d.archive.examine(plain, nil).key) {
-		name = plain
-	}
-	switch there := d.archive.examine(name, nil); {
-	case there.key == logged.Key() && (there.proven || name != plain):
-	case there.key == "" || there.key == logged.Key():
+	switch d.archive.examine(name, nil).key {
+	case logged.Key():
+	case "":
 		d.archive.mu.Lock()
 		err = d.archive.put(name, file)
 		d.archive.mu.Unlock()
@@ -201,7 +178,7 @@ func (d *Dir) Keep(logged retention.Logged, file *File) (err error) {
 		err = fmt.Errorf("%s holds another segment; rename it", filepath.Join(d.archive.path, name))
 	}
 	for _, waited := range []string{filepath.Join(UnprovenDir, plain), plain} {
-		if e := d.archive.examine(waited, nil); err == nil && waited != name && e.key == logged.Key() && (!e.proven || waited != plain) {
+		if e := d.archive.examine(waited, nil); err == nil && e.key == logged.Key() && (!e.proven || waited != plain) {
 			err = d.archive.remove(waited)
 		}
 	}

@@ -143,47 +143,6 @@ func TestFilesAreFoundByContentAndThoseOfEarlierReleasesMoveOn(t *testing.T) {
 	}
 }
 
-func TestBelowVersion3FilesHaveThePlainLayout(t *testing.T) {
-	t.Parallel()
-	d, logged := In(t.TempDir(), membership.Genesis{}), loggedAs(segment())
-	wantFiles := func(want ...string) {
-		t.Helper()
-		var got []string
-		for _, pattern := range []string{"*/*", "*/*/*"} {
-			found, err := fs.Glob(os.DirFS(filepath.Dir(d.archive.path)), pattern+Extension)
-			must(t, err)
-			got = append(got, found...)
-		}
-		if !slices.Equal(got, want) {
-			t.Fatalf("got the files %v, want %v", got, want)
-		}
-	}
-	d.SetVersion(2)
-	must(t, os.Symlink("unmounted", d.archive.path))
-	must(t, d.Spool(otherHistory().Encode()))
-	wantFiles("archive-spool/0000000001.archive")
-
-	must(t, os.Remove(d.archive.path))
-	must(t, d.Spool(segment().Encode()))
-	wantFiles("archive/unproven/0000000001.archive")
-	must(t, d.Keep(logged, &File{anyProof, segment()}))
-	wantFiles("archive/0000000001.archive")
-	if waits, has := d.Sweep(t.Context(), nil).Waiting[logged.Key()]; waits || !has {
-		t.Errorf("the kept file: waits is %t and has is %t", waits, has)
-	}
-
-	other := loggedAs(otherHistory()) // must not replace the file
-	must(t, d.Keep(other, &File{anyProof, otherHistory()}))
-	wantFiles("archive/"+Name(d.genesis, other), "archive/0000000001.archive")
-
-	d.SetVersion(3)
-	_, err := d.Load(logged, nil)
-	must(t, errors.Join(err, d.Spool(segment().Encode())))
-	if !d.Spooled(logged) {
-		t.Error("version 3 does not use the spool")
-	}
-}
-
 func TestASweepCleansEveryFileThatAppears(t *testing.T) {
 	t.Parallel()
 	d := In(t.TempDir(), membership.Genesis{})

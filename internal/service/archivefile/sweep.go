@@ -69,10 +69,7 @@ func (d *Dir) Sweep(ctx context.Context, erasures []archive.Erasure) Survey {
 	s := Survey{Waiting: map[string]bool{}}
 	s.Staged = d.staged.Keys() // first, because a segment moves from here to the spool
 	all := func(string, examined) bool { return true }
-	// In the plain layout, the files of a cluster without signatures look the same, and stay as they are.
-	copiedFromSpool := func(name string, e examined) bool {
-		return !d.plain.Load() && !e.proven && len(name) == len(PlainName(0))
-	}
+	copiedFromSpool := func(name string, e examined) bool { return !e.proven && len(name) == len(PlainName(0)) }
 	s.Unreachable = cmp.Or(
 		s.visit(ctx, d.spool, "", all, erasures),
 		s.visit(ctx, d.archive, UnprovenDir, all, erasures),

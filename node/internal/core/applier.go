@@ -116,9 +116,6 @@ func (a applier) Apply(tx machine.Tx, prepared any) (raftpath.Outcome, error) {
 // they would dispute a new snapshot after the same entry. That release cannot run beside later ones: it has
 // applied no entry since the first announcement of a later build.
 func (a applier) dumpsAlike(tx machine.Tx) (bool, error) {
-	if a.f.Speaks() == membership.FSMVersion1 { // it never announces more, and needs snapshots too
-		return true, nil
-	}
 	if version, err := a.Version(tx); err != nil || version != membership.FSMVersion1 {
 		return err == nil, err
 	}

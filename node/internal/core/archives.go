@@ -66,17 +66,6 @@ func (a *archives) read(view func(func(machine.Tx) error) error, f func(machine.
 	return err
 }
 
-// followVersion has new files written so that every build of the attested version reads them.
-func (a *archives) followVersion() error {
-	return a.store.ViewFinal(func(tx machine.Tx) error {
-		version, err := a.fsm.Version(tx)
-		if err == nil {
-			a.SetVersion(version)
-		}
-		return err
-	})
-}
-
 // view is [store.Store.View] with the archives.
 func (a *archives) view(f func(machine.Tx) error) error { return a.read(a.store.View, f) }
 

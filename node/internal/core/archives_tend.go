@@ -59,7 +59,7 @@ func (a *archivist) tend(ctx context.Context) time.Duration {
 	st, noState := ReadIn(a.fsm, a.store.ViewFinal, retention.Name, retention.Read)
 	segments, noSegments := ReadIn(a.fsm, a.store.ViewFinal, retention.Name, retention.Segments)
 	erasures, err := a.archives.erasures()
-	if cmp.Or(noState, noSegments, err, a.archives.followVersion()) != nil { // the retainer logs it
+	if cmp.Or(noState, noSegments, err) != nil { // the retainer logs it
 		return 0
 	}
 	survey := a.archives.Sweep(ctx, erasures)

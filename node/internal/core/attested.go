@@ -63,7 +63,7 @@ func (n *Core) onRevoked() {
 
 var (
 	errStopping = machine.Refuse(api.CodeStopping, "repeat the request at another node, or here later", "this node is stopping")
-	// These have a code that every client release retries.
+	// These have a code that clients retry.
 	errWriteNotAttested = machine.Refuse(api.CodeTimeout, "send the same action again, here or to another node: it runs once; `deliberd status` shows whether the voters attest",
 		"the action is ordered, but a quorum of voters has not attested it in time")
 	errReadNotAttested = machine.Refuse(api.CodeTimeout, "repeat the request, or accept revocable state with wait=ordered; `deliberd status` shows whether the voters attest",
@@ -84,7 +84,7 @@ type attestation struct {
 	fsm      *fsm.FSM
 	feed     *feed
 	unsigned bool
-	whole    func() error // refuses while the state is damaged
+	serving  func() error // see [Core.CheckServing]
 	hurry    func()       // has the voters attest without delay
 	own      ownWrites
 }
@@ -198,7 +198,7 @@ func (a *attestation) settle(ctx context.Context) error {
 
 // viewAttested runs f on the final state through view, and returns once that state is attested.
 func (a *attestation) viewAttested(ctx context.Context, view func(func(machine.Tx) error) error, f func(machine.Tx) error) error {
-	if err := a.whole(); err != nil {
+	if err := a.serving(); err != nil {
 		return err
 	}
 	var end machine.Checkpoint

@@ -12,7 +12,6 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/machine"
@@ -75,11 +74,8 @@ func (t *timekeeper) correctTime(ctx context.Context) {
 // reportClock asks for cluster time to be set back, or says why that cannot be.
 func (t *timekeeper) reportClock(ctx context.Context) (obstacle string) {
 	var head fsm.Head
-	var version uint64
 	err := t.store.ViewOrdered(func(tx machine.Tx) (err error) {
-		if head, err = fsm.ReadHead(tx); err == nil {
-			version, err = t.fsm.Version(tx)
-		}
+		head, err = fsm.ReadHead(tx)
 		return err
 	})
 	now := t.cfg.now()
@@ -87,7 +83,7 @@ func (t *timekeeper) reportClock(ctx context.Context) (obstacle string) {
 	case err != nil:
 	case t.cfg.Clock().Before(firstPlausible):
 		return "set the clocks of the nodes"
-	case version < feature.ClockReports || now <= head.Forgotten:
+	case now <= head.Forgotten:
 		return "if the clocks are right now, wait, or take a backup and restore it (`deliberd help recovery#a-clock-that-was-ahead`)"
 	case t.peers.current().Self == membership.RoleVoter:
 		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)

@@ -8,14 +8,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/internal/nodetest"
 )
 
 func TestANodeCatchesUpBeforeItRefusesAnIDAsTooOld(t *testing.T) {
 	t.Parallel()
-	s := foundedWith(t, func(g *membership.Genesis) { g.Nonce = membership.Nonce(fsm.Version, make([]byte, 32)) })
+	s := founded(t)
 	var ahead atomic.Int64
 	s.cfg.Clock = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	s.start()

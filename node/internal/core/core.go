@@ -44,6 +44,7 @@ type Core struct {
 	store       *store.Store
 	marks       *datadir.Marks
 	feed        *feed
+	versions    *versionGate
 	attestation *attestation
 	admission   *admission
 	writes      *writeLimits

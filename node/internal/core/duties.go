@@ -34,15 +34,16 @@ type duties struct {
 	finality *finality.Service
 	peers    *peerBook
 	signers  *signers
+	versions *versionGate
 	act      actFunc
 	duty     <-chan struct{} // the members have changed
 
 	telling, restating telling
 }
 
-// run does what a node owes the cluster on its own account: tell its
-// addresses and what its build speaks when that has changed, and say that it is ready to vote once it has
-// caught up, and restate the voters after an upgrade. All are actions; they are repeated until they show in the state.
+// run sends the actions that a node owes the cluster, and repeats them until they show in the state. It announces
+// changed addresses and a new program, says that it is ready to vote once it has caught up, asks for the switch from
+// an old version, and restates the voters after that.
 func (d *duties) run(ctx context.Context) {
 	retry, stop := d.idle.Ticker(time.Second)
 	defer stop()
@@ -89,6 +90,9 @@ func (d *duties) doDuties(ctx context.Context) error {
 	}
 	if c.Self == membership.RoleJoining && d.path.Status().CaughtUp {
 		return d.act(ctx, string(membership.KindReady), membership.Ready{})
+	}
+	if d.versions.check() != nil {
+		return d.requestSwitch(ctx)
 	}
 	if c.Self == membership.RoleVoter && c.NeedsRestating && d.restating.due(time.Now()) {
 		return d.restate(ctx)

@@ -60,6 +60,8 @@ func (n *served) bareHooks() Hooks {
 type solo struct {
 	nodetest.Solo[*served]
 	cfg Config
+
+	servesOldVersions bool // and so never asks for the switch
 }
 
 func TestMain(m *testing.M) { nodetest.Main(m) }
@@ -81,10 +83,19 @@ func foundedWith(t testing.TB, change func(*membership.Genesis)) *solo {
 
 func (s *solo) start() {
 	s.Helper()
+	s.launch()
+	s.awaitQuiet()
+}
+
+func (s *solo) launch() {
+	s.Helper()
 	n := &served{Core: New(s.Ctx, s.cfg)}
 	s.Node = n
 	storage, err := n.Open(s.Ctx)
 	s.Must(err)
+	if s.servesOldVersions {
+		n.versions.open()
+	}
 	network, err := n.Connect(n.bareHooks())
 	s.Must(err)
 	n.Monitor = NewMonitor(n.Core, storage, network, s.cfg.Dir)
@@ -97,6 +108,11 @@ func (s *solo) start() {
 			s.Error(err)
 		}
 	})
+}
+
+func (s *solo) awaitQuiet() {
+	s.Helper()
+	n := s.Node
 	s.Await(func() bool {
 		if !n.Ready() {
 			return false

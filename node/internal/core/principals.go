@@ -32,7 +32,7 @@ func (n *Core) Authenticate(ctx context.Context, actor, kid string, verify func(
 }
 
 func (n *Core) authenticateNow(actor, kid string, verify func(sign.PublicKey) error) error {
-	if err := n.repair.Whole(); err != nil {
+	if err := n.CheckServing(); err != nil {
 		return err
 	}
 	return n.store.ViewOrdered(func(tx machine.Tx) error {
@@ -66,7 +66,7 @@ func (n *Core) checkReader(tx machine.Tx, actor, kid string) error {
 
 // Operator implements api.Backend.
 func (n *Core) Operator(_ context.Context, principal string) (operator string, err error) {
-	if err := n.repair.Whole(); err != nil {
+	if err := n.CheckServing(); err != nil {
 		return "", err
 	}
 	err = n.store.ViewOrdered(func(tx machine.Tx) error {

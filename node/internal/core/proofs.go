@@ -65,7 +65,7 @@ func (n *Core) addProof(ctx context.Context, actor string, answer api.Answer) (a
 
 // Prove implements api.Backend.
 func (n *Core) Prove(ctx context.Context, principal string, want api.Wanted) (p *proof.Proof, err error) {
-	if err := n.repair.Whole(); err != nil {
+	if err := n.CheckServing(); err != nil {
 		return nil, err
 	}
 	if want.Type != "" {

@@ -28,7 +28,7 @@ func (r *reads) read(ctx context.Context, principal string, stale bool, f func(m
 }
 
 func (r *reads) view(ctx context.Context, principal string, stale bool, f func(machine.Tx) error) error {
-	if err := r.whole(); err != nil {
+	if err := r.serving(); err != nil {
 		return err
 	}
 	if !stale {

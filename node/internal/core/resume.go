@@ -56,7 +56,7 @@ func (s *stream) checkStart(ctx context.Context) error {
 
 // Subscribe implements api.Backend.
 func (n *Core) Subscribe(ctx context.Context, reader string, since uint64, wanted api.Finality) (api.Stream, error) {
-	if err := n.repair.Whole(); err != nil {
+	if err := n.CheckServing(); err != nil {
 		return nil, err
 	}
 	s := n.feed.subscribe(reader, since, wanted)
@@ -77,7 +77,7 @@ func (n *Core) Subscribe(ctx context.Context, reader string, since uint64, wante
 // which may come from another node. If a reset has revoked that record, the stream begins
 // with one of type [api.Revoked]. It refuses with malformed or beyond_log.
 func (n *Core) Resume(ctx context.Context, reader, cursor string) (api.Stream, error) {
-	if err := n.repair.Whole(); err != nil {
+	if err := n.CheckServing(); err != nil {
 		return nil, err
 	}
 	c, err := parseCursor(cursor)

@@ -41,7 +41,7 @@ type staged struct {
 
 func newStaged(t *testing.T) *staged {
 	s := &staged{solo: founded(t)}
-	n := &Core{cfg: s.cfg, cluster: s.Genesis.Hash(), repair: datadir.NewRepair(s.cfg.Dir, "", s.cfg.Logger)}
+	n := &Core{cfg: s.cfg, genesis: s.Genesis, cluster: s.Genesis.Hash(), repair: datadir.NewRepair(s.cfg.Dir, "", s.cfg.Logger)}
 	n.hooks = (&served{Core: n}).bareHooks()
 	var err error
 	n.verifier = newVerifier()

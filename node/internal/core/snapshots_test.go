@@ -28,22 +28,19 @@ func (r *ruled) dumps(who sender, kind string, body any) (dump bool) {
 
 func TestNoSnapshotFollowsAnEntryThatTheSecondReleaseMayHaveApplied(t *testing.T) {
 	for name, c := range map[string]struct {
-		version          int
-		build, announced uint64
-		want             bool
+		version   int
+		announced uint64
+		want      bool
 	}{
-		"no later build is announced": {1, fsm.Version, 1, false},
-		"a later build is announced":  {1, fsm.Version, 2, true},
-		"a later version":             {2, fsm.Version, 1, true},
-		"a build that stays at 1":     {1, 1, 1, true},
+		"no later build is announced": {1, 1, false},
+		"a later build is announced":  {1, 2, true},
+		"a later version":             {2, 1, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRuled(t, c.version)
 			keys, err := datadir.LoadKeys(r.cfg.Dir)
 			r.Must(err)
 			r.member(membership.RoleObserver) // it keeps the cluster at version 1
-			r.n.fsm, err = standard.New(nil, nil, c.build)
-			r.Must(err)
 			r.Genesis.Params.DumpEvery = 1
 			standard.UseParams(r.n.fsm, r.Genesis)
 			news := membership.Announce{Addrs: []string{"/ip4/192.0.2.1/tcp/7701"}, Speaks: c.announced}

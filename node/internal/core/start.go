@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/internal/sys/idle"
@@ -71,6 +72,10 @@ func (n *Core) openDirectory(ctx context.Context) (err error) {
 }
 
 func (n *Core) newFSM() (*fsm.FSM, error) {
+	if n.cfg.Speaks != 0 && n.cfg.Speaks < feature.OldestServed {
+		return nil, machine.Refuse(machine.CodeOutOfRange, "leave Config.Speaks at 0, or count the program's own versions from this build's",
+			"Config.Speaks is %d, and a node serves no version below %d", n.cfg.Speaks, feature.OldestServed)
+	}
 	f, err := standard.New(n.verifier.recall, n.verifier.further, n.cfg.Speaks, n.cfg.Machines...)
 	if err != nil {
 		return nil, err
@@ -108,15 +113,13 @@ func (n *Core) openStore() (err error) {
 
 // prepareRequests sets up what serves requests. The store and the feed must be open.
 func (n *Core) prepareRequests() {
+	n.versions = newVersionGate(n.store, n.fsm, n.genesis)
 	n.attestation = &attestation{
-		store: n.store, fsm: n.fsm, feed: n.feed, unsigned: n.cfg.Unsigned, whole: n.repair.Whole, hurry: n.hurry,
+		store: n.store, fsm: n.fsm, feed: n.feed, unsigned: n.cfg.Unsigned, serving: n.CheckServing, hurry: n.hurry,
 	}
 	n.admission = &admission{attestation: n.attestation, cluster: n.cluster, verifier: n.verifier, unknown: &n.unknown, now: n.cfg.now}
 	n.writes = newWriteLimits(n.cfg.election(), n.fsm.Kinds())
 	n.archives = &archives{Dir: archivefile.In(n.cfg.Dir, n.genesis), store: n.store, fsm: n.fsm, log: n.log}
-	if n.archives.followVersion() != nil { // a joining node has no state yet
-		n.archives.SetVersion(n.genesis.FSMVersion())
-	}
 	n.events = &eventFinder{store: n.store, fsm: n.fsm, archives: n.archives, settle: n.Settle}
 	n.reads = &reads{attestation: n.attestation, archives: n.archives, turns: newTurns(), catchUp: n.catchUpFor}
 }
@@ -130,7 +133,7 @@ func (n *Core) Run(ready func() bool) {
 	owed := &duties{
 		self: n.keys.ID(), log: n.log, idle: &n.idle, store: n.store, fsm: n.fsm, repair: n.repair, marks: n.marks,
 		host: n.host, path: n.path, finality: n.finality, peers: n.peers, signers: n.signers,
-		act: n.author.act, duty: n.duty,
+		versions: n.versions, act: n.author.act, duty: n.duty,
 	}
 	retainer := &retainer{
 		cfg: n.cfg, self: n.keys.ID(), log: n.log, idle: &n.idle, store: n.store, fsm: n.fsm, repair: n.repair,

@@ -92,7 +92,7 @@ func (n *Core) Committee() (c machine.Committee, err error) {
 
 // FinalVersion is the state-machine version of the final state.
 func (n *Core) FinalVersion() (version uint64, err error) {
-	if err := n.repair.Whole(); err != nil {
+	if err := n.CheckServing(); err != nil {
 		return 0, err
 	}
 	err = n.store.ViewFinal(func(tx machine.Tx) error {

@@ -16,7 +16,7 @@ import (
 // for its signature, its sender or its shape, then orders the action and waits
 // until it is attested, or applied here if ctx asks for [api.Ordered].
 func (n *Core) Submit(ctx context.Context, action []byte) (api.Answer, error) {
-	if err := n.repair.Whole(); err != nil {
+	if err := n.CheckServing(); err != nil {
 		return api.Answer{}, err
 	}
 	text, u, err := WellFormed(action)
@@ -91,6 +91,9 @@ func answerOf(a fsm.Answer) (api.Answer, error) {
 
 // Act sends an action of the node's own. It returns the result once that is attested, so that it may leave the node.
 func (n *Core) Act(ctx context.Context, kind string, body any) (json.RawMessage, error) {
+	if err := n.versions.check(); err != nil {
+		return nil, err
+	}
 	answer, err := n.author.send(api.WithFinality(ctx, api.Attested), kind, body)
 	return answer.Result, err
 }

@@ -112,7 +112,7 @@ func Redeem(ctx context.Context, cfg Config, inv membership.Invitation) (unconfi
 	}
 	if first, _ := migrate.FirstVoters(cfg.Dir); answer.NeedsFirstVoters && first == nil {
 		cfg.Logger.Warn("this cluster's proofs do not begin at its genesis: before you run the node, copy "+migrate.FirstVotersFile+
-			" and any epochs.json from the data directory of a member that you trust (`deliberd help older-releases`)", "to", cfg.Dir)
+			" and any epochs.json from the data directory of a member that you trust (`deliberd help upgrading#if-early-voters-were-removed`)", "to", cfg.Dir)
 	}
 	if err := epochfile.Write(cfg.Dir, answer.Links); err != nil {
 		return "", err

@@ -16,10 +16,17 @@ import (
 // Invite makes an invitation through the door.
 func (s *Solo[N]) Invite(role membership.Role, life time.Duration) membership.Invitation {
 	s.Helper()
+	invitation, _ := s.InviteFor("", role, life)
+	return invitation
+}
+
+// InviteFor is Invite for another operator's node. It also returns the change, which that operator has to approve.
+func (s *Solo[N]) InviteFor(operator string, role membership.Role, life time.Duration) (membership.Invitation, string) {
+	s.Helper()
 	key, err := sign.NewKey(rand.Reader)
 	s.Must(err)
 	answer, err := s.As(s.Operator).Do(s.Ctx, string(membership.KindInvite), membership.Invite{
-		Key: key.Public().X(), Role: role, ExpiresInMS: life.Milliseconds(),
+		Key: key.Public().X(), Role: role, ExpiresInMS: life.Milliseconds(), Operator: operator,
 	})
 	s.Must(err)
 	var view membership.InvitationView
@@ -31,7 +38,7 @@ func (s *Solo[N]) Invite(role membership.Role, life time.Duration) membership.In
 	for _, addr := range s.Node.Addrs() {
 		inv.Addrs = append(inv.Addrs, addr+"/p2p/"+s.Node.ID())
 	}
-	return inv
+	return inv, view.Change
 }
 
 // Invited is where an invitation stands.

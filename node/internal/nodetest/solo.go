@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
-	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
 	"flag"
@@ -110,7 +109,7 @@ func NewGenesis(t testing.TB, keys datadir.Keys, listen string) (*client.Identit
 	}
 	g := membership.Genesis{
 		V: membership.GenesisVersion, Name: "solo", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
-		Nonce:     base64.RawURLEncoding.EncodeToString(nonce),
+		Nonce:     membership.Nonce(fsm.Version, nonce),
 		Operators: []membership.Operator{{ID: "op", JWK: operator.PublicJWK()}},
 		Voters:    []membership.Voter{{Node: keys.ID(), Operator: "op", Addrs: []string{listen}, PBFTKey: keys.PBFT.Public().X(), AttestKey: keys.Attest}},
 		Params:    membership.DefaultParameters(),

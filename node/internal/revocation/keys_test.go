@@ -8,11 +8,8 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
-	"github.com/deliberd/deliberd/node"
-	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/registry"
 	"github.com/deliberd/deliberd/webhook"
 )
@@ -143,27 +140,4 @@ func TestAnOperatorsSecondaryKeysAdministerNothing(t *testing.T) {
 			t.Errorf("the primary key: %t; offered: %v", offered, tools)
 		}
 	}
-}
-
-func TestVersion2KeepsItsRulesAndItsWebhooksAreOfUnknownOrigin(t *testing.T) {
-	t.Parallel()
-	cfg := embedded.Config{Dir: t.TempDir(), Tune: func(_ int, c *node.Config) { c.Speaks = 2 }}
-	l := newLab(t, testcluster.Start(t, cfg))
-	first := l.device(l.person)
-	second, hook := l.device(first), l.webhook(first)
-	l.wantEffects(registry.DependentsParams{ID: l.person.ID, KID: kid(first)}, map[string]string{kid(second): "kept", hook: "kept"}, func() { l.revoke(l.person, first) })
-	l.do(l.delegate(l.operator, time.Hour), "acp.configure", object{"hypotheses": "respond"})
-
-	must(0, l.cluster.Close())
-	l.cluster = testcluster.Start(t, embedded.Config{Dir: cfg.Dir})
-	l.await("the upgrade", func() bool {
-		_, err := l.as(l.cluster.Operator(), 0).Do(t.Context(), "membership.upgrade", object{"version": 3})
-		return err == nil
-	})
-	p := registry.DependentsParams{ID: l.person.ID, KID: kid(second)}
-	if list := must(client.Query(t.Context(), l.as(l.person, 0), registry.QueryDependents, p)).Dependents; len(list) != 1 || !list[0].UnknownOrigin {
-		t.Errorf("listed %+v", list)
-	}
-	l.wantEffects(p, map[string]string{hook: "kept"}, func() { l.revoke(l.person, second) })
-	l.wantEffects(registry.DependentsParams{ID: l.person.ID, Change: "rotate"}, map[string]string{hook: "paused"}, func() { l.person = l.rotate(l.person, l.person.ID) })
 }

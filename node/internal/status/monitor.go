@@ -21,6 +21,7 @@ import (
 type Core interface {
 	Members() *peers.Set
 	Problems() []api.Problem
+	SwitchProblem() []api.Problem
 	MissingBase() uint64
 	StampAhead() time.Duration
 	Guilt(context.Context) ([]api.Guilt, error)

@@ -93,5 +93,5 @@ func (mon *Monitor) servingProblems() []api.Problem {
 	case raft.Cramped || leader.Answers && leader.Says.DiskFull: // a leader stays so only where nobody has room
 		return because(store.CodeDiskFull, "writes are refused: too few voters have room on their disks", health.SpaceFix)
 	}
-	return nil
+	return mon.core.SwitchProblem()
 }

@@ -47,11 +47,12 @@ func (m method) typeCell() string {
 
 // discover asks the JSON-RPC handler, which adds its own methods to those of the machines.
 func discover() ([]method, error) {
-	backend := apitest.New()
-	for _, m := range standard.Machines() {
-		backend.Actions = append(backend.Actions, m.Kinds()...)
-		backend.Reads = append(backend.Reads, m.Queries()...)
+	machines, err := standard.New(nil, nil, 0)
+	if err != nil {
+		return nil, err
 	}
+	backend := apitest.New()
+	backend.Actions, backend.Reads = machines.Kinds(), machines.Queries()
 	handler, err := rpc.New(rpc.Config{Backend: backend, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return nil, err

@@ -28,7 +28,6 @@ func asked(b *machinetest.Bench, who string) (calls, others int) {
 func TestAnEscalatedToolCallExpiresAndOtherProposalsWait(t *testing.T) {
 	t.Parallel()
 	b := newBench(t)
-	b.Version = 2
 	call, answered, tied := submitCall(b, m{"escalate_policy": "p"}), submitCall(b, m{"escalate_policy": "p"}), submitCall(b, m{"quorum": 3})
 	other := submit(b, m{"escalate_policy": "p", "expires_in_ms": 1000})
 	respond(b, "A", tied, "endorse", 1)
@@ -52,6 +51,7 @@ func TestAnEscalatedToolCallExpiresAndOtherProposalsWait(t *testing.T) {
 func TestUnderVersion1AnExpiredToolCallOnlyLeavesTheInbox(t *testing.T) {
 	t.Parallel()
 	b := newBench(t)
+	b.Version = 1
 	call := submitCall(b, m{"escalate_policy": "p"})
 	b.Advance(1001)
 	if calls, others := asked(b, "hana"); calls+others != 0 {

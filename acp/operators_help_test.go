@@ -22,7 +22,7 @@ type cluster struct {
 
 func newCluster(t testing.TB) *cluster {
 	c := &cluster{Bench: newBench(t), keys: map[string]authority.Provenance{}}
-	c.Machine, c.Version = governed{c.Machine, c}, feature.Authority
+	c.Machine = governed{c.Machine, c}
 	for id, kind := range map[string]machine.PrincipalKind{"far": machine.Operator, "zed": machine.Agent, "eve": machine.Human, "fay": machine.Human} {
 		c.World.Principals[id] = machine.Principal{ID: id, Kind: kind, Operator: "far", Active: true}
 		if kind != machine.Operator {
@@ -75,9 +75,9 @@ func (c *cluster) configure(operator string, body m) (config acp.Config) {
 
 // beforeUpgrade sends acp.configure under the version in which every operator wrote the shared settings.
 func (c *cluster) beforeUpgrade(operator string, body m) {
-	c.Version--
+	c.Version = feature.Authority - 1
 	c.configure(operator, body)
-	c.Version++
+	c.Version = feature.Latest
 }
 
 var toolCall = m{"type": "tool_call", "id": "1", "server": "files", "tool": "remove", "arguments": m{"path": "secret"}}

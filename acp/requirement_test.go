@@ -256,7 +256,7 @@ func TestAWithheldDescendantIsReadOnceWhateverItLinksTo(t *testing.T) {
 	}
 	before := reads()
 	submit(b, m{"classification": 1, "requires": children})
-	if more := reads() - before; more > 3 {
+	if more := reads() - before; more > 4 { // one of them is of the settings of its author's operator
 		t.Errorf("it takes %d reads", more)
 	}
 }

@@ -62,7 +62,7 @@ func TestASoleOperatorGetsTheSameSettingsInEveryVersion(t *testing.T) {
 		if want, got := old.Must("op", acp.KindConfigure, body), upgraded.Must("op", acp.KindConfigure, body); string(got) != string(want) {
 			t.Errorf("%v:\n got %s\nwant %s", body, got, want)
 		}
-		upgraded.Version = feature.Authority
+		upgraded.Version = feature.Latest
 	}
 }
 
@@ -171,9 +171,9 @@ func TestOnlyOverseersAndThoseWhoCountEscalate(t *testing.T) {
 
 func TestAnOlderProposalKeepsTheSharedSettingsUntilItEnds(t *testing.T) {
 	c := newCluster(t)
-	c.Version--
+	c.Version = feature.Authority - 1
 	id, pending := submit(c.Bench, hookCall()), submit(c.Bench, nil)
-	c.Version++
+	c.Version = feature.Latest
 	c.configure("op", partyOf("hana"))
 	c.wantResolvers(id, "eve", "fay", "hana", "hugo")
 	c.Must("far", acp.KindEscalate, m{"proposal_id": pending})

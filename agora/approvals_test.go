@@ -9,15 +9,9 @@ import (
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/machine/machinetest"
 )
-
-func approvalsBench(t *testing.T) *machinetest.Bench {
-	b := newBench(t)
-	b.Version = 3
-	return b
-}
 
 func approvals(n int, extra m) m {
 	body := m{"quorum": nil, "approvals": n}
@@ -41,7 +35,7 @@ func TestARoundWithApprovalsWaitsWhileItsOutcomeCanChange(t *testing.T) {
 		"a:yes b:abstain time:up":   agora.TimedOut,
 		"a:yes a:revoked b:yes":     "",
 	} {
-		b := approvalsBench(t)
+		b := newBench(t)
 		id := start(b, approvals(2, m{"timeoutMs": 1000}))
 		for step := range strings.FieldsSeq(steps) {
 			switch who, what, _ := strings.Cut(step, ":"); what {
@@ -75,7 +69,7 @@ func TestARoundWithApprovalsWaitsWhileItsOutcomeCanChange(t *testing.T) {
 }
 
 func TestInADomainOnlyOthersWithAuthorityApprove(t *testing.T) {
-	b := approvalsBench(t)
+	b := newBench(t)
 	for who, authority := range map[string]string{"p": "1", "a": "0.1", "b": "1", "c": "0", "s": "1", "u": "1"} {
 		b.Grant(who, "pay", authority, "1")
 	}
@@ -92,7 +86,7 @@ func TestInADomainOnlyOthersWithAuthorityApprove(t *testing.T) {
 }
 
 func TestApprovalsRefuseWhatWouldLetOneKeyCountForMore(t *testing.T) {
-	b := approvalsBench(t)
+	b := newBench(t)
 	for _, extra := range []m{
 		{"voters": []string{"p", "a", "b"}}, {"weights": m{"a": 2}}, {"allowDelegation": true}, {"approvals": 4}, {"approvals": nil},
 		{"quorum": m{"type": "count", "value": 2}},
@@ -114,13 +108,13 @@ func TestEarlierVersionsRefuseABodyAsTheirReleasesDo(t *testing.T) {
 		`{"action":{},"voters":["a"]}`:               {agora.CodeInvalidProposal, agora.CodeInvalidProposal},
 		`{"action":{}}`:                              {agora.CodeInvalidProposal, machine.CodeMalformed},
 	} {
-		for version := uint64(1); version <= 3; version++ {
+		for version := uint64(1); version <= feature.Latest; version++ {
 			code := ""
 			if _, err := propose.DecodeAt(version, json.RawMessage(body)); err != nil {
 				refusal, _ := machine.IsRefusal(err)
 				code = refusal.Code
 			}
-			if code != want[version/3] {
+			if code != want[min(version/3, 1)] {
 				t.Errorf("version %d refuses %s with %q", version, body, code)
 			}
 		}
@@ -128,7 +122,7 @@ func TestEarlierVersionsRefuseABodyAsTheirReleasesDo(t *testing.T) {
 }
 
 func TestAToolCallWithAQuorumSaysWhoReallyApproved(t *testing.T) {
-	b := approvalsBench(t)
+	b := newBench(t)
 	call := m{"type": "tool_call", "id": "1", "server": "files", "tool": "write", "arguments": m{}}
 	id := start(b, m{"action": call, "voters": []string{"p", "a", "b"}})
 	vote(b, "p", id, agora.Yes)
@@ -140,12 +134,13 @@ func TestAToolCallWithAQuorumSaysWhoReallyApproved(t *testing.T) {
 }
 
 func TestFromVersion4ARoundWithApprovalsOpensWhileEnoughVotersRemain(t *testing.T) {
-	b := approvalsBench(t)
+	b := newBench(t)
+	b.Version = 3
 	for _, id := range []string{"c", "s"} {
 		b.World.Principals[id] = machine.Principal{ID: id, Kind: machine.Human}
 	}
 	b.Refused(agora.CodeInvalidProposal, "p", "agora.propose", with(approvals(2, nil)))
-	b.Version = 4
+	b.Version = feature.Latest
 	var v agora.View
 	err := b.Query("agora.get", "p", m{"roundId": start(b, approvals(2, nil))}, &v)
 	if err != nil || !slices.Equal(v.Proposal.Voters, []string{"a", "b"}) || !slices.Equal(v.Proposal.Vetoers, []string{"u"}) {
@@ -158,7 +153,6 @@ func TestFromVersion4ARoundWithApprovalsOpensWhileEnoughVotersRemain(t *testing.
 
 func TestAVoteForAnotherActionIsRefused(t *testing.T) {
 	b := newBench(t)
-	b.Version = 4
 	for _, terms := range []m{nil, approvals(2, nil)} {
 		var v agora.View
 		if err := b.Query("agora.get", "p", m{"roundId": start(b, terms)}, &v); err != nil {
@@ -172,7 +166,7 @@ func TestAVoteForAnotherActionIsRefused(t *testing.T) {
 // The largest event has the longest ids, as many signed answers as fit, and delegated dissent from all others.
 func TestTheLargestRoundEndsWithAnEventThatFitsIntoAProof(t *testing.T) {
 	b := newBench(t)
-	b.Version, b.Sound = 4, true
+	b.Sound = true
 	const approvers = 45
 	var voters []string
 	for i := range agora.MaxVoters {

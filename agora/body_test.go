@@ -77,7 +77,7 @@ func TestAProposalIsRefused(t *testing.T) {
 			quorum("count", 4), quorum("count", 0), quorum("count", 1.5), quorum("count", -1), quorum("fraction", 1.01), quorum("fraction", "4/3"), quorum("consensus", 1), {"quorum": 2}, {"quorum": nil},
 		},
 		machine.CodeMalformed: {
-			{"action": "deploy"}, {"action": nil}, {"id": ""}, {"id": "a\x00b"}, {"id": "a/b"}, {"id": strings.Repeat("x", 129)}, {"weights": m{"a": 1.5}}, {"weights": m{"a": "2"}},
+			{"action": "deploy"}, {"action": nil}, {"id": ""}, {"id": "a\x00b"}, {"id": strings.Repeat("x", 129)}, {"weights": m{"a": 1.5}}, {"weights": m{"a": "2"}},
 			{"extra": 1}, {"autoEvaluate": 1}, {"timeoutMs": 1.5}, {"proposerId": "a"}, {"timeout_ms": 5},
 		},
 		machine.CodeOutOfRange: {{"timeoutMs": 0}, {"timeoutMs": -1}, {"timeoutMs": 315360000001}, {"weights": m{"a": 0}}, {"weights": m{"a": 1_000_001}}},

@@ -26,11 +26,27 @@ func TestNobodyOpensARoundUnderTheNameOfAnothers(t *testing.T) {
 		t.Fatalf("p's own round: %s, %+v", id, see(b, id))
 	}
 	b.Refused(machine.CodeAlreadyExists, "p", "agora.propose", with(m{"id": "deploy-42"}))
-	for _, id := range []string{"p/deploy-42", "42/x"} { // "p/deploy" + "/" + "42/x" would be "p/deploy/42" + "/" + "x"
-		b.Refused(machine.CodeMalformed, "p/deploy", "agora.propose", with(m{"id": id}))
-	}
 	if id := start(b, nil); len(id) != len("p/")+26 {
 		t.Fatalf("a round without an id of its own is named %s", id)
+	}
+
+	// Only Agora's first form allows a slash in an id, and such a round is named after its action.
+	b.Refused(machine.CodeAlreadyExists, "p/deploy", "agora.propose", with(m{"id": "p/deploy-42"}))
+	b.Must("p/deploy", "agora.propose", with(m{"id": "42/x"}))
+	if err := b.Query("agora.get", "a", agora.GetParams{RoundID: "p/deploy/42/x"}, nil); refusal(err) != machine.CodeNotFound {
+		t.Fatalf(`the name of the round "x" of "p/deploy/42": %v`, err)
+	}
+	b.Must("mallory", "agora.propose", with(m{"id": "p/deploy-43"}))
+	if err := b.Query("agora.get", "a", agora.GetParams{RoundID: "p/deploy-43"}, nil); refusal(err) != machine.CodeNotFound {
+		t.Fatalf("p's next round before p opens it: %v", err)
+	}
+	if id := start(b, m{"id": "deploy-43"}); see(b, id).ProposerID != "p" {
+		t.Fatalf("p's next round: %+v", see(b, id))
+	}
+
+	b.Version = 1
+	for _, id := range []string{"p/deploy-42", "43/x"} {
+		b.Refused(machine.CodeMalformed, "p/deploy", "agora.propose", with(m{"id": id}))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
@@ -54,7 +55,7 @@ const eitherForm = `"action":{},"voters":["a","b"],"vetoers":["s"],"quorum":{"ty
 
 // The file also has the queries of that release, which are no rules of the state machine.
 func TestTheFirstReleasesActionsGetItsResults(t *testing.T) {
-	b := benchAt(t, 2)
+	b := benchAt(t, feature.Latest)
 	b.Add(machine.Agent, "team/p")
 	text, err := os.ReadFile("testdata/7ac96ee.tsv")
 	if err != nil {
@@ -90,14 +91,14 @@ func TestVersion1KnowsNothingOfTheFirstForm(t *testing.T) {
 }
 
 func TestAProposalThatFitsBothFormsGetsTheFieldsOfBoth(t *testing.T) {
-	b := benchAt(t, 2)
+	b := benchAt(t, feature.Latest)
 	answers(b, "p", "agora.propose", `{"id":"d1","weights":{"a":3},`+eitherForm+`}`,
 		`"roundId":"p/d1"`, `"round_id":"d1"`, `"status":"pending"`, `"registered":2`, `"votersRegistered":2`, `"weighted":{`)
 	answers(b, "p", "agora.propose", `{"id":"x/y",`+eitherForm+`}`, `"roundId":"p/0`, `"round_id":"x/y"`)
 }
 
 func TestQueriesHaveOnlyTheCurrentForm(t *testing.T) {
-	b := benchAt(t, 2)
+	b := benchAt(t, feature.Latest)
 	answers(b, "p", "agora.propose", `{"id":"d1","weights":{"a":3},`+eitherForm+`}`, `"roundId":"p/d1"`)
 	vote(b, "a", "d1", agora.No)
 	asks, err := b.Machine.Asks(b.Tx, b.Ctx(), "b")
@@ -115,7 +116,7 @@ func TestQueriesHaveOnlyTheCurrentForm(t *testing.T) {
 }
 
 func TestARequestThatFitsNeitherFormIsRefusedInItsOwnTerms(t *testing.T) {
-	b := benchAt(t, 2)
+	b := benchAt(t, feature.Latest)
 	for body, want := range map[string]string{`{"round_id":"d1"}`: "choice", `{"choice":"yes"}`: "roundId"} {
 		if _, err := b.Do("a", "agora.vote", json.RawMessage(body)); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "round_id") {
 			t.Errorf("%s: got %v, want a refusal about %s", body, err, want)
@@ -128,7 +129,7 @@ func TestARequestThatFitsNeitherFormIsRefusedInItsOwnTerms(t *testing.T) {
 }
 
 func TestABareIDNamesARoundOnlyWhileNoOtherHasIt(t *testing.T) {
-	b := benchAt(t, 2)
+	b := benchAt(t, feature.Latest)
 	start(b, m{"id": "d1", "allowDelegation": true})
 	answers(b, "a", "agora.delegate", `{"roundId":"d1","to":"b"}`, `"roundId":"p/d1"`)
 	answers(b, "a", "agora.propose", `{"id":"d1",`+eitherForm+`}`, `"roundId":"a/d1"`, `"round_id":"a/d1"`)
@@ -143,7 +144,7 @@ func TestABareIDNamesARoundOnlyWhileNoOtherHasIt(t *testing.T) {
 }
 
 func TestAnIDWithASlashCannotPassForAnotherProposersRound(t *testing.T) {
-	b := benchAt(t, 2)
+	b := benchAt(t, feature.Latest)
 	answers(b, "outsider", "agora.propose", `{"id":"p/d2","auto_evaluate":true,`+eitherForm+`}`, `"round_id":"p/d2"`)
 	answers(b, "a", "agora.get", `{"roundId":"p/d2"}`, `"not_found"`)
 	start(b, m{"id": "d2"})
@@ -158,7 +159,7 @@ func TestBareIDsCoverTheRoundsOfVersion1(t *testing.T) {
 	for i := range rounds {
 		start(b, m{"id": fmt.Sprintf("r%03d", i), "voters": []string{"a", "b"}, "vetoers": nil})
 	}
-	b.Version = 2
+	b.Version = feature.Latest
 	for opened := range 3 {
 		for _, id := range []string{"r000", "r254", "r255", "r256", "r299"} {
 			if got := see(b, id).RoundID; got != "p/"+id {
@@ -177,7 +178,7 @@ func TestBareIDsCoverTheRoundsOfVersion1(t *testing.T) {
 }
 
 func TestARefusalNamesTenCandidatesAtMost(t *testing.T) {
-	b := benchAt(t, 2)
+	b := benchAt(t, feature.Latest)
 	for i := range 12 {
 		who := fmt.Sprintf("p%02d", i)
 		b.Add(machine.Agent, who)
@@ -191,7 +192,7 @@ func TestARefusalNamesTenCandidatesAtMost(t *testing.T) {
 func TestScanningForAnIDAndCountingVotersUseUpAnEntrysWork(t *testing.T) {
 	b := benchAt(t, 1)
 	start(b, m{"id": "d1"})
-	b.Version, b.Sound = 2, true
+	b.Version, b.Sound = feature.Latest, true
 	for _, body := range []string{`{"roundId":"d1","choice":"yes"}`, `{"round_id":"p/d1","choice":"yes"}`} {
 		b.Work = machine.NewWork(1)
 		answers(b, "a", "agora.vote", body, `"tally"`)
@@ -200,7 +201,7 @@ func TestScanningForAnIDAndCountingVotersUseUpAnEntrysWork(t *testing.T) {
 }
 
 func TestTheFirstFormShowsDelegatedVotesAndVetoesInTheirOrder(t *testing.T) {
-	b := benchAt(t, 2)
+	b := benchAt(t, feature.Latest)
 	id := start(b, m{"id": "d1", "allowDelegation": true})
 	do(b, "a", "agora.delegate", agora.DelegateBody{RoundID: id, To: "b"})
 	vote(b, "b", id, agora.No)
@@ -213,7 +214,7 @@ func TestTheFirstFormShowsDelegatedVotesAndVetoesInTheirOrder(t *testing.T) {
 }
 
 func TestABareIDOfADueRoundFindsItResolved(t *testing.T) {
-	b := benchAt(t, 2)
+	b := benchAt(t, feature.Latest)
 	b.Share = 1 // one round an entry
 	for _, id := range []string{"d1", "d2", "d3"} {
 		start(b, m{"id": id, "timeoutMs": 5})
@@ -232,7 +233,7 @@ func FuzzAProposalInTheFirstFormIsRefusedOrHasAValidQuorum(f *testing.F) {
 			return
 		}
 		b := newBench(t)
-		b.Version, b.Sound = 2, true
+		b.Version, b.Sound = feature.Latest, true
 		_, err = b.Do("p", "agora.propose", json.RawMessage(text))
 		if _, refused := machine.IsRefusal(err); refused {
 			return

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
@@ -55,13 +56,13 @@ func TestTheHistoryCoversTheRoundsOfVersion1WhileItIsIndexed(t *testing.T) {
 		if indexed := string(b.Tx["j/"]) == "\xff"; indexed != (i == 3) {
 			t.Fatalf("after %d new rounds the index ends at %q", i, b.Tx["j/"])
 		}
-		b.Version, b.Work = 2, work
+		b.Version, b.Work = feature.Latest, work
 		open(fmt.Sprint("new", i), m{"voters": []string{"a"}, "vetoers": nil})
 	}
 }
 
 func TestTheNewestRoundsAreFilteredByStatusOutcomeAndText(t *testing.T) {
-	b := benchAt(t, 2)
+	b := benchAt(t, feature.Latest)
 	for _, id := range []string{"z", "y", "x", "w"} {
 		b.Now++
 		start(b, m{"id": id, "voters": []string{"a"}, "vetoers": nil, "quorum": agora.Count(1), "autoEvaluate": true, "action": m{"pay": "Team " + id + id}})

@@ -62,7 +62,7 @@ func TestTheDissentLogIsReadByRoundAndByAgent(t *testing.T) {
 func TestAnEmptyDissentLogIsExplained(t *testing.T) {
 	b := newBench(t)
 	id := start(b, m{"id": "w"})
-	for _, p := range []m{{"roundId": "w"}, {"agentId": "unregistered"}} {
+	for _, p := range []m{{"roundId": "unknown"}, {"agentId": "unregistered"}} {
 		err := b.Query("agora.dissents", "a", p, new(agora.DissentPage))
 		if r, ok := machine.IsRefusal(err); !ok || r.Code != machine.CodeNotFound {
 			t.Errorf("%v: %v", p, err)

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
@@ -30,7 +31,13 @@ type benchRun struct {
 }
 
 func startOnBench(t testing.TB, change func(*bounce.StartBody)) benchRun {
+	return startAt(t, feature.Latest, change)
+}
+
+// startAt starts a run under a version of the state machine.
+func startAt(t testing.TB, version uint64, change func(*bounce.StartBody)) benchRun {
 	b := machinetest.New(t, bounce.New())
+	b.Version = version
 	b.Add(machine.Agent, "sam", "ada", "ben", "eve")
 	return benchRun{Bench: b}.another(change)
 }

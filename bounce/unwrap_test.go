@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/internal/base/feature"
 )
 
 // ticks writes backticks, which a raw string cannot hold, for apostrophes.
@@ -122,11 +123,11 @@ func TestEveryMarkerCountsInWhatIsNotMarkdown(t *testing.T) {
 
 func TestARunKeepsTheRulesOfTheVersionThatItBeganUnder(t *testing.T) {
 	t.Parallel()
-	old := startOnBench(t, nil)
+	old := startAt(t, 1, nil)
 	if _, err := old.Do("sam", bounce.KindStart, bounce.StartBody{Document: clause, Agents: []string{"ada", "ben"}, Passes: 2, Format: bounce.Text}); !refusedWith(err, "malformed") {
 		t.Errorf("a format under version 1: %v", err)
 	}
-	old.Version = 2
+	old.Version = feature.Latest
 	current := old.another(nil)
 	for _, b := range []benchRun{old, current} {
 		b.Must("ada", bounce.KindPass, b.answer(ticks("'''md\n"+disputedClause+"'''\n")))
@@ -165,8 +166,8 @@ func FuzzUnwrap(f *testing.F) {
 
 func TestWarningsAboutNotesChangeOnlyWithTheVersion(t *testing.T) {
 	t.Parallel()
-	old := startOnBench(t, nil)
-	old.Version = 2
+	old := startAt(t, 1, nil)
+	old.Version = feature.Latest
 	current := old.another(nil)
 	for b, want := range map[*benchRun]bounce.Problem{&old: bounce.MisplacedNote, &current: bounce.OneInterpretation} {
 		var answer bounce.PassAnswer

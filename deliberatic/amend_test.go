@@ -31,6 +31,7 @@ const (
 func newReformed(t testing.TB) *rig {
 	r := newRig(t)
 	r.Add(machine.Operator, "op2", "op3")
+	r.manage("op2", "ann") // only the operator of a participant may report the outcome
 	r.ratify("op", rules(1, "resource_cost < 1"))
 	r.ratify("op2", rules(1, "resource_cost < 1"))
 	return r
@@ -314,6 +315,7 @@ func TestAMajorityCarriesATextWhereTheConstitutionSaysSo(t *testing.T) {
 		}
 		r.Must("op", deliberatic.KindRatify, text(1))
 		r.Add(machine.Operator, "op2", "op3", "op4", "op5")
+		r.manage("op2", "ann")
 		r.vindicate("dan", 3)
 		b := r.ballot("op", deliberatic.KindAmend, text(2))
 		for i, op := range []string{"op", "op2", "op3", "op4"}[:needed] {
@@ -329,6 +331,7 @@ func TestAMajorityCarriesATextWhereTheConstitutionSaysSo(t *testing.T) {
 // after each refuse alone what the others amend by hand.
 func TestWhoJudgesHisOwnOpensNoVote(t *testing.T) {
 	r := newReformed(t)
+	r.manage("op", "ann") // an agent evaluates no round in which its operator has only some participants
 	r.Add(machine.Human, "hum")
 	r.Add(machine.Agent, "bot")
 	for _, by := range []string{"op", "hum", "bot"} { // all of the dissenter's operator
@@ -346,6 +349,7 @@ func TestWhoJudgesHisOwnOpensNoVote(t *testing.T) {
 			t.Errorf("%s has opened a vote: %s", by, got)
 		}
 	}
+	r.manage("op2", "ann")
 	r.vindicate("dan", 3)
 	if r.reforms("op") == "" {
 		t.Error("another operator's word opens none")

@@ -7,7 +7,6 @@ import (
 
 // callRound opens a round on a tool call, for eve. The first answer is ann's and wins, the second is bob's.
 func (r *rig) callRound(more obj, first, second string) (round, winner, other string) {
-	r.Version = 3
 	r.Grant("eve", "risk", "0", "1")
 	r.Grant("hal", "risk", "1", "1")
 	round = r.do("eve", "open", but(more, obj{"title": "May it?", "domain": "risk", "participants": agents, "task": toolCall, "rule": "supermajority"})).Round

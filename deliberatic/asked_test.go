@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -21,10 +22,11 @@ func TestTheEventThatEndsARoundSaysWhatWasAskedFromVersion4(t *testing.T) {
 		want    *deliberatic.Asked
 	}{
 		"version 3": {3, obj{"question": "To whom?"}, nil},
-		"title":     {4, nil, &deliberatic.Asked{}},
-		"quoted":    {4, obj{"question": longest}, &deliberatic.Asked{Question: longest, QuestionSHA256: sum(longest)}},
-		"hashed":    {4, obj{"question": long}, &deliberatic.Asked{QuestionSHA256: sum(long)}},
-		"options and task": {4, obj{"options": []any{"<b>", 1.0}, "task": obj{"z": 1, "a": "&"}},
+		"version 4": {4, nil, &deliberatic.Asked{}},
+		"title":     {feature.Latest, nil, &deliberatic.Asked{}},
+		"quoted":    {feature.Latest, obj{"question": longest}, &deliberatic.Asked{Question: longest, QuestionSHA256: sum(longest)}},
+		"hashed":    {feature.Latest, obj{"question": long}, &deliberatic.Asked{QuestionSHA256: sum(long)}},
+		"options and task": {feature.Latest, obj{"options": []any{"<b>", 1.0}, "task": obj{"z": 1, "a": "&"}},
 			&deliberatic.Asked{OptionsSHA256: sum(`["<b>",1]`), TaskSHA256: sum(`{"a":"&","z":1}`)}},
 	} {
 		r := newRig(t)

@@ -233,13 +233,19 @@ func TestRoundsAreListedInPages(t *testing.T) {
 
 func TestAToolCallLeavesTheInboxWhenItsGateStopsWaiting(t *testing.T) {
 	r := newRig(t)
-	call := obj{"type": "tool_call", "id": "1", "server": "files", "tool": "write", "arguments": obj{}}
-	round, winner, _ := r.clear(obj{"task": call, "on_rejected": "human", "reviewers": []string{"zoe"}, "windows": obj{"review_ms": 10_000}})
+	r.Grant("eve", "risk", "0", "1")
+	r.Grant("hal", "risk", "1", "1")
+	round := r.do("eve", "open", obj{
+		"title": "Lend?", "domain": "risk", "participants": agents, "task": toolCall,
+		"on_rejected": "human", "reviewers": []string{"hal"}, "windows": obj{"review_ms": 10_000},
+	}).Round
+	winner := r.position("ann", round, "allow", 0.9)
+	r.done(round, agents...)
 	r.Advance(6000)
 	for _, id := range []string{"bob", "cid", "dan"} {
 		r.confirm(id, round, winner, false)
 	}
-	r.asks("zoe", "review review")
+	r.asks("hal", "review review")
 	r.Advance(6000) // the review's own window is still open
-	r.asks("zoe")
+	r.asks("hal")
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 	"github.com/deliberd/deliberd/pbft"
@@ -47,6 +48,25 @@ func newRig(t testing.TB) *rig {
 	}
 	r.World.Committees[1] = committee
 	return r
+}
+
+// eachRatingRule runs a test under the newest version, and under version 1. Rounds that were opened under version 1
+// keep its rule for ratings, whenever their outcome is reported.
+func eachRatingRule(t *testing.T, test func(t *testing.T, r *rig)) {
+	for _, version := range []uint64{1, feature.Latest} {
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
+			r := newRig(t)
+			r.Version = version
+			test(t, r)
+		})
+	}
+}
+
+// manage gives a principal to another operator.
+func (r *rig) manage(operator, id string) {
+	p := r.World.Principals[id]
+	p.Operator = operator
+	r.World.Principals[id] = p
 }
 
 // answer is what an action answered.

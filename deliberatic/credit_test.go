@@ -26,7 +26,7 @@ func (r *rig) outweigh(more obj) (round, no, yes string) {
 
 func TestConcurrentRoundsCannotSpendTheSameCredit(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	var rounds, got []string
 	for _, domain := range []any{"risk", nil, "risk", nil} {
 		round, _, _ := r.outweigh(obj{"domain": domain})
@@ -50,7 +50,7 @@ func TestConcurrentRoundsCannotSpendTheSameCredit(t *testing.T) {
 func TestAPersonIsAskedForTheOutcomeThatRepaysAnOverruling(t *testing.T) {
 	t.Parallel()
 	for answer, want := range map[string]int64{"no": 4005, "neither": 3005, "yes": 2005} {
-		r := newRig5(t)
+		r := newRigOfFive(t)
 		round, no, _ := r.outweigh(nil)
 		r.finish(round)
 		for _, other := range []string{"ann", "eve", "zoe"} {
@@ -68,7 +68,7 @@ func TestAPersonIsAskedForTheOutcomeThatRepaysAnOverruling(t *testing.T) {
 
 func TestALateOutcomeCountsAndCreditEndsAtTen(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	var round string
 	for range 8 {
 		round, _, _ = r.outweigh(nil)
@@ -85,7 +85,7 @@ func TestALateOutcomeCountsAndCreditEndsAtTen(t *testing.T) {
 func TestOnlyAnOverrulingThatChangesNothingIsFree(t *testing.T) {
 	t.Parallel()
 	for _, reviewed := range []bool{false, true} {
-		r := newRig5(t)
+		r := newRigOfFive(t)
 		round, no, yes := r.outweigh(obj{"on_rejected": "human"})
 		r.done(round, trio...)
 		r.confirm("bob", round, no, false)
@@ -106,7 +106,6 @@ func TestOnlyAnOverrulingThatChangesNothingIsFree(t *testing.T) {
 func TestEachOperatorAndEachClaimHasItsOwnAccount(t *testing.T) {
 	t.Parallel()
 	r, d := organizations(t)
-	r.Version = 5
 	round, _, _ := r.outweigh(nil)
 	r.finish(round)
 	r.asks("bolt")
@@ -129,7 +128,7 @@ func TestNoAdversaryCostsMoreRightVerdictsThanTheCredit(t *testing.T) {
 	answers := []string{"A", "B", "C"}
 	worst, random := 0, seeded(t)
 	for range 8 {
-		r := newRig5(t)
+		r := newRigOfFive(t)
 		var unreported []obj
 		lost, rounds := 0, 0
 		for rounds < 24 {
@@ -205,7 +204,7 @@ func verdictAndVote(t *testing.T, v *deliberatic.View) (verdict, vote string) {
 
 func TestARoundKeepsTheLastCreditThatItHasPaid(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	for range 2 {
 		round, _, _ := r.outweigh(nil)
 		r.finish(round)
@@ -224,7 +223,7 @@ func TestARoundKeepsTheLastCreditThatItHasPaid(t *testing.T) {
 
 func TestARoundWithALowTurnoutCostsNoCredit(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round, _, _ := r.outweigh(obj{"participants": agents, "min_turnout": 4})
 	if v := r.finish(round).Verdict; v.Reason != deliberatic.ReasonLowTurnout || r.balance(round) != 3000 {
 		t.Errorf("the reason is %q, and the balance %d", v.Reason, r.balance(round))
@@ -234,7 +233,6 @@ func TestARoundWithALowTurnoutCostsNoCredit(t *testing.T) {
 func TestAnEvaluatorAndAHumanOpenerMayReport(t *testing.T) {
 	t.Parallel()
 	r, _ := organizations(t)
-	r.Version = 5
 	round, _, _ := r.outweigh(nil)
 	r.finish(round)
 	r.do("eve", "outcome", tool(round, obj{"answer": "no"}))
@@ -250,7 +248,7 @@ func TestAnEvaluatorAndAHumanOpenerMayReport(t *testing.T) {
 
 func TestAnArchivedOverrulingLeavesTheInbox(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round, _, _ := r.outweigh(nil)
 	r.finish(round)
 	ended, err := archive.HooksOf(deliberatic.Name).Ended(r.Tx, round)

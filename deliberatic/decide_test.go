@@ -58,7 +58,7 @@ func TestOnePositionIsClearAndNoneIsNoVerdict(t *testing.T) {
 
 func TestAnUnstableComponentTakesTheConflictPath(t *testing.T) {
 	r := newRig(t)
-	round := r.open(obj{"gamma_plus": 0.99})
+	round := r.open(obj{"gamma_plus": 0.99, "influence": "per-argument"}) // under the other influences, edges close no cycle
 	top := r.position("ann", round, "yes", 1)
 	r.position("bob", round, "no", 0.1)
 	sup := func(actor, target string) string {

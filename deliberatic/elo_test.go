@@ -35,7 +35,7 @@ func (r *rig) wantRatings(domain string, want ...float64) {
 
 func TestAConstitutionSelectsTheLiteralEloRule(t *testing.T) {
 	for _, method := range []string{"fixed-point", "track-record"} {
-		r := under(t, 4, literalLaw)
+		r := under(t, literalLaw)
 		round := r.open(obj{"method": method})
 		r.duel(round, nil)
 		r.wantRatings("risk", 1216, 1184, 1200, 1200)
@@ -50,7 +50,7 @@ func TestAConstitutionSelectsTheLiteralEloRule(t *testing.T) {
 
 func TestTheLiteralEloRuleHasABonusAndNoPenalty(t *testing.T) {
 	for truth, want := range map[string][]float64{"A": {1216, 1184, 1200, 1200}, "B": {1216, 1208, 1200, 1224}} {
-		r := under(t, 4, literalLaw)
+		r := under(t, literalLaw)
 		round := r.open(nil)
 		r.duel(round, func(a, _ string) { r.do("dan", "challenge", obj{"round": round, "target": a}) })
 		r.do("op", "outcome", obj{"round": round, "answer": truth})
@@ -60,7 +60,6 @@ func TestTheLiteralEloRuleHasABonusAndNoPenalty(t *testing.T) {
 
 func TestOnlyTheConstitutionAtTheOpeningSelectsTheEloRule(t *testing.T) {
 	r := newRig(t)
-	r.Version = 4
 	r.refused(machine.CodeMalformed, "ann", "open", obj{"title": "x", "domain": "risk", "elo": "literal"})
 	round := r.open(obj{"task": obj{"elo": "literal"}})
 	r.ratify("op", literalLaw)
@@ -76,7 +75,7 @@ func TestTheEloRuleOfARoundIsVerified(t *testing.T) {
 		rules    uint64
 		dissents int
 	}{{literalLaw, "", 4, 1}, {"name: e\nversion: 1\n", "literal", 2, 2}} {
-		r := under(t, 4, c.law)
+		r := under(t, c.law)
 		round := r.open(nil)
 		a := r.duel(round, func(_, b string) { r.do("dan", "support", obj{"round": round, "target": b}) })
 		if a.Round.Rules != c.rules || len(a.Verdict.Dissents) != c.dissents {

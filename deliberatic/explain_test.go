@@ -20,10 +20,16 @@ func (r *rig) explain(round string) deliberatic.Explanation {
 }
 
 func TestAnExplanationAddsUp(t *testing.T) {
+	for _, influence := range []deliberatic.Influence{deliberatic.PerAuthor, deliberatic.PerArgument} {
+		t.Run(string(influence), func(t *testing.T) { checkExplanationAddsUp(t, influence) })
+	}
+}
+
+func checkExplanationAddsUp(t *testing.T, influence deliberatic.Influence) {
 	r := newRig(t)
-	round := r.open(nil)
-	yes := r.position("ann", round, "yes", 0.8)
-	no := r.position("bob", round, "no", 0.5)
+	round := r.open(obj{"influence": influence})
+	yes := r.position("ann", round, "yes", 0.9)
+	no := r.position("bob", round, "no", 0.3)
 	ch := r.do("cid", "challenge", obj{"round": round, "target": yes, "evidence": evidence(0.5, 0)}).Argument
 	r.do("dan", "support", obj{"round": round, "target": no, "evidence": evidence(0.25, 0)})
 	r.do("ann", "relate", obj{"round": round, "from": yes, "to": ch, "relation": "attack"})

@@ -10,15 +10,15 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )
 
-// newRig2 is a rig at state-machine version 2, in which eve has a grant too.
-func newRig2(t testing.TB) *rig {
+// newRigOfFive is a rig in which eve has a grant too.
+func newRigOfFive(t testing.TB) *rig {
 	r := newRig(t)
-	r.Version = 2
 	r.Grant("eve", "risk", "1", "1")
 	return r
 }
@@ -52,8 +52,15 @@ func TestOneMemberWhoChallengesEverythingLosesToFour(t *testing.T) {
 		version uint64
 		open    obj
 		loses   bool
-	}{{2, nil, true}, {2, obj{"method": "quadratic-energy"}, true}, {2, obj{"method": "track-record"}, true}, {2, obj{"influence": "per-argument"}, false}, {1, nil, false}} {
-		r := newRig2(t)
+	}{
+		{feature.Latest, nil, true},
+		{feature.Latest, obj{"method": "quadratic-energy"}, true},
+		{feature.Latest, obj{"method": "track-record"}, true},
+		{feature.Latest, obj{"influence": "per-argument"}, false},
+		{2, nil, true},
+		{1, nil, false},
+	} {
+		r := newRigOfFive(t)
 		r.Version = c.version
 		round, four := r.twoAndTwo(c.open)
 		if out := r.view(round).State.Outcome; (out.Winner == four) != c.loses {
@@ -64,14 +71,14 @@ func TestOneMemberWhoChallengesEverythingLosesToFour(t *testing.T) {
 
 func TestARoundKeepsTheRulesOfItsOpening(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	r.Version = 1
 	for _, more := range []obj{{"method": "track-record"}, {"influence": "per-author"}, {"min_turnout": 2}, {"min_confirmations": 2}} {
 		more["title"], more["domain"] = "Lend?", "risk"
 		r.refused(deliberatic.CodeOldRules, "ann", "open", more)
 	}
 	round := r.open(nil)
-	r.Version = 2
+	r.Version = feature.Latest
 	yes, no := r.position("ann", round, "yes", 0.9), r.position("bob", round, "no", 0.5)
 	r.challenge("ann", round, no, 0.5)
 	r.refused(deliberatic.CodeOldRules, "cid", "decline", obj{"round": round, "reason": "busy"})
@@ -295,24 +302,30 @@ func TestNoGeneratedStrategyOfOneMemberBeatsFour(t *testing.T) {
 
 func TestAnExplanationSaysWhatIsSharedAndWhatDoesNotCount(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
-	round := r.open(nil)
-	yes, no := r.position("ann", round, "yes", 0.5), r.position("bob", round, "no", 0.5)
-	backing := r.support("cid", round, yes, 0.5)
-	doubt := r.challenge("ann", round, no, 0.8)
-	for _, to := range []string{yes, backing} {
-		r.do("bob", "relate", obj{"round": round, "from": no, "to": to, "relation": "attack"})
-	}
-	for _, x := range r.explain(round).Arguments {
-		if (x.ID == no) != (len(x.Uncounted) == 2) || (x.ID == doubt) != (x.OwnWeightNano == 800_000_000 && x.WeightNano == 400_000_000) {
-			t.Errorf("%+v", x)
+	for version, uncounted := range map[uint64]int{2: 2, feature.Latest: 0} { // from version 3 on, edges close no cycle
+		r := newRigOfFive(t)
+		r.Version = version
+		round := r.open(nil)
+		yes, no := r.position("ann", round, "yes", 0.5), r.position("bob", round, "no", 0.5)
+		backing := r.support("cid", round, yes, 0.5)
+		doubt := r.challenge("ann", round, no, 0.8)
+		for _, to := range []string{yes, backing} {
+			r.do("bob", "relate", obj{"round": round, "from": no, "to": to, "relation": "attack"})
+		}
+		for _, x := range r.explain(round).Arguments {
+			if x.ID == no && len(x.Uncounted) != uncounted || x.ID != no && len(x.Uncounted) > 0 {
+				t.Errorf("version %d, the edges that do not count: %+v", version, x)
+			}
+			if (x.ID == doubt) != (x.OwnWeightNano == 800_000_000 && x.WeightNano == 400_000_000) {
+				t.Errorf("version %d, the shared weight: %+v", version, x)
+			}
 		}
 	}
 }
 
 func TestEqualStrengthsRankByHeadCount(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	r.position("cid", round, "B", 0)
 	r.Advance(1)
@@ -351,14 +364,15 @@ func TestFromVersion3AnEdgeIsChargedToItsAuthor(t *testing.T) {
 		more          obj
 		a             int64
 	}{
-		{3, 3, nil, 1_672_000_000}, // the position leaves nothing for its edge
-		{2, 2, nil, 507_200_000},   // 1.672 − 0.8·1.456
-		{3, 2, obj{"influence": "per-argument"}, 507_200_000},
+		{feature.Latest, 3, nil, 1_672_000_000}, // the position leaves nothing for its edge
+		{3, 3, nil, 1_672_000_000},
+		{2, 2, nil, 507_200_000}, // 1.672 − 0.8·1.456
+		{feature.Latest, 2, obj{"influence": "per-argument"}, 507_200_000},
 	} {
-		r := newRig3(t)
+		r := newRigOfFive(t)
 		r.Version = c.opened
 		round := r.open(c.more)
-		r.Version = 3
+		r.Version = feature.Latest
 		a, b := r.threeAgainstTwo(round)
 		account := r.verified(round)
 		if g := &account.Graded; sigmaOf(g, a) != c.a || sigmaOf(g, b) != 1_456_000_000 || account.Round.Rules != c.rules {
@@ -369,7 +383,7 @@ func TestFromVersion3AnEdgeIsChargedToItsAuthor(t *testing.T) {
 
 func TestAnExplanationListsAChargedEdgeAndNamesItsSource(t *testing.T) {
 	t.Parallel()
-	r := newRig3(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	a, b := r.position("ann", round, "A", 1), r.position("eve", round, "B", 0.8)
 	r.relate("eve", round, b, "attack", a) // weighs 0.8·(1 − 0.8)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/merkle"
@@ -100,7 +101,10 @@ func TestARoundKeepsItsPromisesWhateverHappens(t *testing.T) {
 		if opening["on_rejected"] == "human" {
 			opening["reviewers"] = []string{"hal"}
 		}
-		if r.Version = rapid.SampledFrom([]uint64{3, 2, 1, 3}).Draw(rt, "version"); r.Version == 3 && rapid.Bool().Draw(rt, "one vote") {
+		if rapid.Bool().Draw(rt, "older") {
+			r.Version = rapid.Uint64Range(1, feature.Latest-1).Draw(rt, "version")
+		}
+		if r.Version >= feature.OneVote && rapid.Bool().Draw(rt, "one vote") {
 			opening["influence"] = "one-vote"
 		} else if r.Version >= 2 {
 			maps.Copy(opening, rapid.SampledFrom([]obj{{}, {"min_turnout": 2}, {"min_confirmations": 1}, {"min_confirmations": 4},

@@ -124,7 +124,10 @@ func TestAgentsTellOutcomesWhereTheRoundOrAGrantNamesThem(t *testing.T) {
 // An evaluating agent that lies for a friend moves him only so far, and what it may
 // not tell any more others may.
 func TestOneEvaluatorMovesARatingOnlySoFar(t *testing.T) {
-	r := newRig(t)
+	eachRatingRule(t, checkOneEvaluatorMovesARatingOnlySoFar)
+}
+
+func checkOneEvaluatorMovesARatingOnlySoFar(t *testing.T, r *rig) {
 	r.Sound = true
 	r.evaluators()
 	r.Grant("bot", "evaluation.risk", "1", "1")
@@ -154,8 +157,12 @@ func TestOneEvaluatorMovesARatingOnlySoFar(t *testing.T) {
 	last := play()
 	_, err := r.Do("bot", "deliberatic.outcome", tool(last, obj{"answer": "no", "unstated": true}))
 	refusal, _ := machine.IsRefusal(err)
-	if refusal == nil || refusal.Code != deliberatic.CodeJudgedEnough || refusal.Data["wait_ms"] != int64(deliberatic.JudgedWindow) || !slices.Equal(refusal.Data["agents"].([]string), []string{"ann", "bob", "dan"}) {
-		t.Fatalf("%v %+v", err, refusal)
+	atLimit := []string{"ann", "bob"} // a dissent without an answer is looked at only once the winner's result is taken
+	if r.Version == 1 {
+		atLimit = append(atLimit, "dan")
+	}
+	if refusal == nil || refusal.Code != deliberatic.CodeJudgedEnough || refusal.Data["wait_ms"] != int64(deliberatic.JudgedWindow) || !slices.Equal(refusal.Data["agents"].([]string), atLimit) {
+		t.Fatalf("%#v", err)
 	}
 	r.refused(deliberatic.CodeJudgedEnough, "bat", "outcome", tool(last, obj{"answer": "no", "unstated": true})) // another agent of the same operator
 	// cid has not been judged: what concerns him is told, the rest stays open.
@@ -171,7 +178,11 @@ func TestOneEvaluatorMovesARatingOnlySoFar(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	r.do("op", "outcome", obj{"round": mixed, "answer": "yes"})
-	if got := r.told(); !slices.Equal(got.Calibrated, []string{"ann"}) || got.Vindicated != nil || got.Refuted != nil {
+	var late []string
+	if r.Version > 1 { // ann pays for cid's vindication, so that has stayed open too
+		late = []string{"cid"}
+	}
+	if got := r.told(); !slices.Equal(got.Calibrated, []string{"ann"}) || !slices.Equal(got.Vindicated, late) || got.Refuted != nil {
 		t.Errorf("%+v", got)
 	}
 	r.do("cat", "outcome", tool(last, obj{"answer": "yes"}))
@@ -279,7 +290,7 @@ func TestAHistoryWithAGapIsRefused(t *testing.T) {
 			t.Errorf("a history %s is taken", name)
 		}
 	}
-	if got := whole[0]; got.Reason != deliberatic.ChangeWon || got.Before != 1200_000_000 || got.Step != 16_000_000 || got.ExpectedNano != 500_000_000 || got.Round == "" || got.Round == whole[1].Round {
+	if got := whole[0]; got.Reason != deliberatic.ChangeWon || got.Before != 1200_000_000 || got.Step != 8_000_000 || got.ExpectedNano != 500_000_000 || got.Round == "" || got.Round == whole[1].Round {
 		t.Errorf("%+v", got)
 	}
 }
@@ -308,15 +319,15 @@ func TestTheLeaderboardFollowsEveryChange(t *testing.T) {
 			p["after"] = page.Next
 		}
 	}
-	round, _ := r.fast() // ann 1216, cid 1200, bob 1184
+	round, _ := r.fast() // ann 1208, cid 1208, bob 1184
 	if got := list("risk"); !slices.Equal(got, []string{"ann", "cid", "bob"}) {
 		t.Errorf("%v", got)
 	}
 	r.do("op", "outcome", obj{"round": round, "answer": "no"}) // bob and dan were right
-	if got := list("risk"); !slices.Equal(got, []string{"dan", "ann", "bob", "cid"}) {
+	if got := list("risk"); !slices.Equal(got, []string{"bob", "dan", "ann", "cid"}) {
 		t.Errorf("%v", got)
 	}
-	if got := list(""); !slices.Equal(got, []string{"ann", "cid", "bob"}) {
+	if got := list(""); !slices.Equal(got, []string{"bob", "dan", "ann", "cid"}) {
 		t.Errorf("%v", got)
 	}
 	r.fast()

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -17,12 +18,6 @@ var (
 	trio        = []string{"ann", "bob", "cid"}
 	withChecker = obj{"method": "merit", "participants": trio, "documents": diff, "checker": "hal"}
 )
-
-func newRig5(t testing.TB) *rig {
-	r := newRig2(t)
-	r.Version = 5
-	return r
-}
 
 func quotes(texts ...string) []obj {
 	items := []obj{}
@@ -80,7 +75,7 @@ func TestCheckedEvidenceDecidesBetweenOneAndTwo(t *testing.T) {
 		"one for the majority":      {measured: obj{"answer": "yes"}, want: `"yes" 2.75 0.5  []`},
 		"one for an answer of none": {measured: obj{"answer": "perhaps"}, want: `"yes" 1 0.5  []`},
 	} {
-		r := newRig5(t)
+		r := newRigOfFive(t)
 		round := r.open(but(withChecker, obj{"evaluators": []string{"eve"}}))
 		r.do("eve", "measure", but(obj{"round": round}, c.measured))
 		r.cite("ann", round, "no", c.one...)
@@ -98,7 +93,7 @@ func TestCheckedEvidenceDecidesBetweenOneAndTwo(t *testing.T) {
 
 func TestChallengesCountOnceAndOnlyWithCheckedEvidence(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(withChecker)
 	r.position("ann", round, "no", 1)
 	rivals := []string{r.cite("bob", round, "yes"), r.cite("cid", round, "yes")}
@@ -123,7 +118,7 @@ func TestChallengesCountOnceAndOnlyWithCheckedEvidence(t *testing.T) {
 func TestUnderMeritFurtherEvidenceLowersNoWeight(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
-		r := newRig5(t)
+		r := newRigOfFive(t)
 		evaluators := []string{"dan", "eve"}
 		round := r.open(but(withChecker, obj{"evaluators": evaluators}))
 		own := []string{r.cite("ann", round, "no", rapid.SliceOfN(rapid.Just("line 88"), 0, 1).Draw(rt, "false")...)}
@@ -156,8 +151,14 @@ func TestOtherMethodsSayWhenEvidenceLowersAWeight(t *testing.T) {
 		version uint64
 		opening obj
 		says    bool
-	}{{5, nil, true}, {4, nil, false}, {5, obj{"weight_method": "discounted-gm"}, false}, {5, obj{"method": "track-record"}, false}} {
-		r := newRig5(t)
+	}{
+		{feature.Latest, nil, true},
+		{feature.Latest, obj{"weight_method": "discounted-gm"}, false},
+		{feature.Latest, obj{"method": "track-record"}, false},
+		{5, nil, true},
+		{4, nil, false},
+	} {
+		r := newRigOfFive(t)
 		r.Version = c.version
 		round := r.open(c.opening)
 		north := r.do("ann", "position", obj{"round": round, "answer": "north", "evidence": evidence(0.9, 0.2)}).Argument
@@ -170,11 +171,11 @@ func TestOtherMethodsSayWhenEvidenceLowersAWeight(t *testing.T) {
 
 func TestASourceNeedsNoNumbersFromVersion5(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	r.Version = 4
 	body := obj{"round": r.open(nil), "answer": "yes", "evidence": []obj{{"type": "external", "source": "https://example.org/"}}}
 	r.refused(machine.CodeMalformed, "ann", "position", body)
-	r.Version = 5
+	r.Version = feature.Latest
 	if weight := *r.do("ann", "position", body).Weight; weight != 0 {
 		t.Errorf("a bare source weighs %d", weight)
 	}
@@ -184,7 +185,7 @@ func TestRatingsCalibrationAndTrackRecordsLearnFromMerit(t *testing.T) {
 	t.Parallel()
 	var records []deliberatic.Reputation
 	for _, method := range []string{"track-record", "merit"} {
-		r := newRig5(t)
+		r := newRigOfFive(t)
 		round := r.open(obj{"method": method})
 		r.do("ann", "position", obj{"round": round, "answer": "no", "probability": 0.9})
 		r.cite("bob", round, "yes")
@@ -200,7 +201,7 @@ func TestRatingsCalibrationAndTrackRecordsLearnFromMerit(t *testing.T) {
 
 func TestEachItemShowsWhoHasCheckedIt(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(but(withChecker, obj{"evaluators": []string{"eve"}}))
 	no := r.cite("ann", round, "no", "true", "line 88")
 	r.check(round)
@@ -220,7 +221,7 @@ func TestEachItemShowsWhoHasCheckedIt(t *testing.T) {
 
 func TestRewordingAnAnswerWinsNoTie(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(withChecker)
 	r.cite("ann", round, "no")
 	winners := map[string]bool{}
@@ -236,7 +237,7 @@ func TestRewordingAnAnswerWinsNoTie(t *testing.T) {
 
 func TestQuotationsAreSharedOut(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round, texts := r.open(withChecker), slices.Repeat([]string{"true"}, 64)
 	for range 5 {
 		r.withdraw("ann", round, r.cite("ann", round, "no", texts...))

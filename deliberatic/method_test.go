@@ -38,7 +38,7 @@ func TestAClientLearnsWhatTheConstitutionMakesOfAnOpening(t *testing.T) {
 		{"influence: one-vote", obj{"method": "merit"}, constitution.CodeViolated},
 		{"influence: one-vote", obj{"method": "specification"}, constitution.CodeViolated},
 	} {
-		r := under(t, 5, bareLaw+c.law)
+		r := under(t, bareLaw+c.law)
 		law, _ := constitution.Parse([]byte(bareLaw + c.law)) // it has just been ratified
 		opening := but(obj{"title": "x", "domain": "risk"}, c.opening)
 		var body deliberatic.OpenBody
@@ -62,7 +62,7 @@ func TestAClientLearnsWhatTheConstitutionMakesOfAnOpening(t *testing.T) {
 func TestTheSpecificationsRatingsNeedAConstitution(t *testing.T) {
 	t.Parallel()
 	for law, elo := range map[string]string{"": "", "method: specification": "literal"} {
-		r := under(t, 5, bareLaw+law)
+		r := under(t, bareLaw+law)
 		opened := r.do("ann", "open", obj{"title": "x", "domain": "risk", "method": "specification"})
 		no := r.cite("ann", opened.Round, "no")
 		r.cite("bob", opened.Round, "yes")

@@ -12,13 +12,6 @@ import (
 	"github.com/deliberd/deliberd/semantics"
 )
 
-// newRig3 is newRig2 at state-machine version 3.
-func newRig3(t testing.TB) *rig {
-	r := newRig2(t)
-	r.Version = 3
-	return r
-}
-
 var oneVote = obj{"influence": "one-vote"}
 
 // hold has the first author state an answer and the others support it, all with evidence e.
@@ -102,7 +95,7 @@ func TestStrengthsUnderOneVote(t *testing.T) {
 			return a, b
 		}, 0, 0.6},
 	} {
-		r := newRig3(t)
+		r := newRigOfFive(t)
 		round := r.open(oneVote)
 		a, b := c.play(r, round)
 		account := r.verified(round)
@@ -114,7 +107,7 @@ func TestStrengthsUnderOneVote(t *testing.T) {
 
 func TestOneVoteLowersTheHighestRhoToTheSecondHighest(t *testing.T) {
 	t.Parallel()
-	r := newRig3(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	r.position("ann", round, "A", 1)
 	r.position("bob", round, "B", 0)
@@ -225,7 +218,7 @@ func gapMoved(g *deliberatic.Graded, before map[string]float64) float64 {
 
 func TestOneVoteNeedsVersion3(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	for _, r.Version = range []uint64{1, 2} {
 		r.refused(machine.CodeMalformed, "ann", "open", obj{"title": "Lend?", "domain": "risk", "influence": "one-vote"})
 		r.refused(machine.CodeMalformed, "op", "ratify", obj{"text": requiresOneVote})
@@ -236,7 +229,7 @@ const requiresOneVote = "name: Bounded\nversion: 1\ninfluence: one-vote\n"
 
 func TestAConstitutionCanRequireOneVote(t *testing.T) {
 	t.Parallel()
-	r := newRig3(t)
+	r := newRigOfFive(t)
 	r.refused(machine.CodeMalformed, "op", "ratify", obj{"text": "name: Loose\nversion: 1\ninfluence: per-argument\n"})
 	earlier := r.open(nil)
 	r.ratify("op", requiresOneVote)
@@ -263,7 +256,7 @@ func TestAConstitutionCanRequireOneVote(t *testing.T) {
 
 func TestEvidenceCannotClaimAnInfluenceThatNobodyAskedFor(t *testing.T) {
 	t.Parallel()
-	r := newRig3(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	r.position("ann", round, "A", 1)
 	account := r.verified(round)
@@ -278,7 +271,7 @@ func TestEvidenceCannotClaimAnInfluenceThatNobodyAskedFor(t *testing.T) {
 
 func TestHoldingAnAnswerWithoutEvidenceIsNotCalledWeightless(t *testing.T) {
 	t.Parallel()
-	r := newRig3(t)
+	r := newRigOfFive(t)
 	round := r.open(oneVote)
 	held := r.do("ann", "position", obj{"round": round, "answer": "A"})
 	if doubt := r.do("bob", "challenge", obj{"round": round, "target": held.Argument}); held.Note != "" || doubt.Note == "" {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 )
 
 func TestARoundHoldsWhatItsOpeningSays(t *testing.T) {
@@ -34,6 +35,7 @@ func TestARoundHoldsWhatItsOpeningSays(t *testing.T) {
 		}},
 	} {
 		c.body["domain"] = "risk"
+		c.want.Rules, c.want.Influence = feature.SharedWeight, deliberatic.PerAuthor
 		id := r.do("ann", "open", c.body).Round
 		got := *r.view(id).Round
 		r.Now = r.view(id).State.Deadline

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -167,7 +168,7 @@ func TestNoOpeningLetsFewerPartiesMeetABoundaryThanItNames(t *testing.T) {
 			rt.Fatal(err)
 		}
 		r := newRig(t)
-		r.Version, r.Sound = 4, true
+		r.Sound = true
 		r.ratify("op", text)
 		r.Grant("hal", "risk", "0", "1")
 		for _, id := range agents[:3] {
@@ -209,7 +210,7 @@ func TestNoOpeningGivesTheOpenerTheReviewOrAVerdictBySilence(t *testing.T) {
 	reviewed := 0
 	rapid.Check(t, func(rt *rapid.T) {
 		text := reviewLaw + drawBlock(rt)
-		r := under(t, 4, text)
+		r := under(t, text)
 		r.Sound = true
 		r.Grant("hal", "risk", "0", "1")
 		for range 4 {
@@ -242,10 +243,10 @@ func TestNoOpeningGivesTheOpenerTheReviewOrAVerdictBySilence(t *testing.T) {
 }
 
 func TestOnlyARoundOpenedBeforeVersion4TakesItsOpenersReview(t *testing.T) {
-	for version, want := range map[uint64]bool{3: true, 4: false} {
-		r := under(t, version, reviewLaw)
+	for version, want := range map[uint64]bool{3: true, 4: false, feature.Latest: false} {
+		r := underAt(t, version, reviewLaw)
 		round := r.do("hal", "open", obj{"title": "x", "participants": agents, "reviewers": []string{"hal"}}).Round
-		r.Version = 4
+		r.Version = feature.Latest
 		winner := r.must("ann", round, "yes", 0.9, obj{"human_impact": true})
 		for r.view(round).State.Phase != deliberatic.PhaseReview && r.expire(round) {
 		}

@@ -47,6 +47,32 @@ func (r *rig) fast() (string, *deliberatic.Verdict) {
 func TestRatingsMoveExactly(t *testing.T) {
 	r := newRig(t)
 	r.fast()
+	// All stand at 1200, so E is ½. With K_d = 32 and K₀ = 8, bob pays 16 and 4, which ann and cid share.
+	r.wantRatings("risk", 1208, 1184, 1208, 1200)
+	r.wantRatings("", 1202, 1196, 1202, 1200)
+	for agent, want := range map[string]int{"ann": 1, "bob": 1, "cid": 1, "dan": 0} {
+		if d, g := r.reputation(agent, "risk"), r.reputation(agent, ""); d.Rounds != want || g.Rounds != want {
+			t.Errorf("%s: %+v, global %+v", agent, d, g)
+		}
+	}
+	if other := r.reputation("ann", "law"); other.Known || other.Rating != 1202 || other.Rounds != 0 {
+		t.Errorf("an unseen domain starts from the global rating: %+v", other)
+	}
+	r.fast()
+	// The second round starts from 1208 and 1184 with K_d = 960/31.
+	e := 1 / (1 + math.Pow(10, -(1208.0-1184.0)/400))
+	share := 960.0 / 31 * (1 - e) / 2
+	for agent, want := range map[string]float64{"ann": 1208 + share, "bob": 1184 - 2*share, "cid": 1208 + share} {
+		if got := r.reputation(agent, "risk").Rating; math.Abs(got-want) > 2e-6 {
+			t.Errorf("%s: %f, want %f", agent, got, want)
+		}
+	}
+}
+
+func TestUnderVersion1RatingsMoveExactly(t *testing.T) {
+	r := newRig(t)
+	r.Version = 1
+	r.fast()
 	const micro = 1_000_000
 	// All stand at 1200, so E is ½: K_d = 32 and K₀ = 8 give ±16 and ±4; who
 	// supports the winner scores what was expected.
@@ -95,7 +121,10 @@ func TestConcurrentRoundsAddTheirSteps(t *testing.T) {
 }
 
 func TestDissentsAreRecordedWithTheirExpectation(t *testing.T) {
-	r := newRig(t)
+	eachRatingRule(t, checkDissentsAreRecordedWithTheirExpectation)
+}
+
+func checkDissentsAreRecordedWithTheirExpectation(t *testing.T, r *rig) {
 	_, v := r.fast()
 	if len(v.Dissents) != 2 {
 		t.Fatalf("dissents %+v", v.Dissents)
@@ -107,8 +136,9 @@ func TestDissentsAreRecordedWithTheirExpectation(t *testing.T) {
 	if dan.Agent != "dan" || dan.Position != "" || len(dan.Challenges) != 1 || !dan.Rejected || dan.ExpectedNano != 500_000_000 {
 		t.Errorf("dan %+v", dan)
 	}
-	_, v = r.fast() // ann stands at 1216 in the domain now, at 1204 globally
-	if got, want := v.Dissents[1].ExpectedNano, int64(math.RoundToEven(1e9*reputation.Expected(1200_000_000, []reputation.Rating{1216_000_000}))); got != want {
+	ann := reputation.Rating(r.reputation("ann", "risk").RatingMicro) // above its global rating
+	_, v = r.fast()
+	if got, want := v.Dissents[1].ExpectedNano, int64(math.RoundToEven(1e9*reputation.Expected(1200_000_000, []reputation.Rating{ann}))); got != want {
 		t.Errorf("dan's chance was %d, want %d", got, want)
 	}
 }
@@ -148,20 +178,23 @@ func TestWhoChallengedTheWinnerAndThenConfirmsItDoesNotDissent(t *testing.T) {
 }
 
 func TestARefutedDissentCostsWhatItCouldHaveEarned(t *testing.T) {
+	eachRatingRule(t, checkARefutedDissentCostsWhatItCouldHaveEarned)
+}
+
+func checkARefutedDissentCostsWhatItCouldHaveEarned(t *testing.T, r *rig) {
 	const micro = 1_000_000
-	r := newRig(t)
 	round, _ := r.fast()
 	if got := r.reputation("dan", "risk").RatingMicro; got != 1200*micro {
 		t.Fatalf("dan stands at %d before the outcome is known", got)
 	}
 	r.do("op", "outcome", obj{"round": round, "answer": "yes"})
-	for agent, want := range map[string]int64{"ann": 1216, "bob": 1184, "cid": 1200, "dan": 1176} { // bob has paid at the verdict
-		if got := r.reputation(agent, "risk").RatingMicro; got != want*micro {
-			t.Errorf("%s stands at %d, want %d", agent, got, want*micro)
-		}
-	}
-	if got := r.reputation("dan", "").RatingMicro; got != 1200*micro {
-		t.Errorf("the cost belongs to the domain, dan's global rating is %d", got)
+	// bob has paid at the verdict, and dan pays 1.5 · K_d · ½ now.
+	if r.Version == 1 { // nobody receives it, and the global ratings stay
+		r.wantRatings("risk", 1216, 1184, 1200, 1176)
+		r.wantRatings("", 1204, 1196, 1200, 1200)
+	} else { // the winner's holders share it, and the global ratings move without the factor 1.5
+		r.wantRatings("risk", 1220, 1184, 1220, 1176)
+		r.wantRatings("", 1204, 1196, 1204, 1196)
 	}
 	learned := r.Events[len(r.Events)-1].Data.(*deliberatic.Learned)
 	if refuted := []string{"bob", "dan"}; !slices.Equal(learned.Refuted, refuted) || len(learned.Vindicated) != 0 || !slices.Equal(r.view(round).State.Learned.Refuted, refuted) {
@@ -192,7 +225,10 @@ func TestAnAnswerThatNobodyGaveProvesThoseRightWhoOnlyDoubtedTheWinner(t *testin
 }
 
 func TestTheOutcomeScoresProbabilitiesAndVindicatesDissents(t *testing.T) {
-	r := newRig(t)
+	eachRatingRule(t, checkTheOutcomeScoresProbabilitiesAndVindicatesDissents)
+}
+
+func checkTheOutcomeScoresProbabilitiesAndVindicatesDissents(t *testing.T, r *rig) {
 	round, _ := r.fast()
 	r.do("op", "outcome", obj{"round": round, "answer": "no"})
 	last := r.Events[len(r.Events)-1]
@@ -201,15 +237,19 @@ func TestTheOutcomeScoresProbabilitiesAndVindicatesDissents(t *testing.T) {
 		t.Fatalf("learned %+v", learned)
 	}
 	const micro = 1_000_000
-	// 1.5 · K_d · (1 − ½): bob has one round behind him, dan none.
-	if got, want := r.reputation("bob", "risk").RatingMicro, 1184*micro+int64(math.RoundToEven(0.75*960/31*micro)); got != want {
+	// A vindicated dissenter gains 1.5 · K_d · (1 − ½). The verdict's transfer is reversed first.
+	inDomain, global := int64(1224*micro), int64(1204*micro)
+	if r.Version == 1 { // the verdict's changes stay, bob has one round behind him, and the bonus belongs to the domain
+		inDomain, global = 1184*micro+int64(math.RoundToEven(0.75*960/31*micro)), 1196*micro
+	}
+	if got, want := r.reputation("bob", "risk").RatingMicro, inDomain; got != want {
 		t.Errorf("bob %d, want %d", got, want)
 	}
 	if got := r.reputation("dan", "risk").RatingMicro; got != 1224*micro {
 		t.Errorf("dan %d", got)
 	}
-	if got := r.reputation("bob", "").RatingMicro; got != 1196*micro {
-		t.Errorf("the bonus belongs to the domain, bob's global rating is %d", got)
+	if got := r.reputation("bob", "").RatingMicro; got != global {
+		t.Errorf("bob's global rating is %d", got)
 	}
 	for agent, brier := range map[string]float64{"ann": 0.81, "bob": 0.01} {
 		for _, domain := range []string{"risk", ""} {
@@ -338,7 +378,7 @@ func TestTheFactorRhoOfTheRatingsBeforeTheRoundWeighsIn(t *testing.T) {
 	for _, c := range []struct {
 		round string
 		rho   float64
-	}{{round, 1}, {later, reputation.Factor(1216_000_000)}} {
+	}{{round, 1}, {later, reputation.Factor(1208_000_000)}} {
 		ann, _ := r.view(c.round).Round.Participant("ann")
 		if ann.Rho != c.rho {
 			t.Errorf("rho %f, want %f", ann.Rho, c.rho)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
@@ -44,11 +45,10 @@ func (m directed) Apply(tx machine.Tx, ctx machine.Ctx, call machine.Call) (any,
 	return m.Machine.Apply(tx, ctx, call)
 }
 
-// organizations is a rig at version 4 in which ann belongs to acme, the other participants to
+// organizations is a rig in which ann belongs to acme, the other participants to
 // bolt, and hal, zoe and eve to crow.
 func organizations(t testing.TB) (*rig, *directory) {
 	r := newRig(t)
-	r.Version = 4
 	r.Add(machine.Operator, "acme", "bolt", "crow")
 	for operator, ids := range map[string][]string{"acme": agents[:1], "bolt": agents[1:], "crow": {"hal", "zoe", "eve"}} {
 		for _, id := range append([]string{operator}, ids...) {
@@ -78,17 +78,17 @@ func TestAnOperatorOverseesOnlyItsOwnPrincipalsRounds(t *testing.T) {
 		owners           []string
 		reviews, reports string
 	}{
-		"without reviewers": {4, obj{}, nil, "acme bolt", "acme bolt"},
-		"with a reviewer":   {4, obj{"reviewers": []string{"zoe"}}, nil, "acme", "acme bolt"},
-		"in a claim":        {4, obj{}, []string{"crow"}, "crow", "crow"},
-		"claimed later":     {4, obj{}, []string{"crow"}, "acme bolt", "acme bolt"},
+		"without reviewers": {feature.Latest, obj{}, nil, "acme bolt", "acme bolt"},
+		"with a reviewer":   {feature.Latest, obj{"reviewers": []string{"zoe"}}, nil, "acme", "acme bolt"},
+		"in a claim":        {feature.Latest, obj{}, []string{"crow"}, "crow", "crow"},
+		"claimed later":     {feature.Latest, obj{}, []string{"crow"}, "acme bolt", "acme bolt"},
 		"opened earlier":    {3, obj{}, []string{"crow"}, "acme bolt crow", "acme bolt crow"},
 	} {
 		for _, operator := range []string{"acme", "bolt", "crow"} {
 			r, d := organizations(t)
 			r.Version, r.Sound = c.version, true
 			round, winner := r.inReview(c.more)
-			if r.Version = 4; c.owners != nil {
+			if r.Version = feature.Latest; c.owners != nil {
 				d.claim = &authority.Domain{Claim: "risk", Owners: c.owners}
 			}
 			if name == "claimed later" {

@@ -13,15 +13,6 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/archive"
 )
 
-func newReformedAt(t testing.TB, version uint64) *rig {
-	r := newReformed(t)
-	r.Version = version
-	ann := r.World.Principals["ann"]
-	ann.Operator = "op2" // only the operator of a participant may report the outcome
-	r.World.Principals["ann"] = ann
-	return r
-}
-
 // amendmentAsk is the context of somebody's only request.
 func (r *rig) amendmentAsk(who, what string) any {
 	r.t.Helper()
@@ -49,7 +40,7 @@ func (r *rig) rustyCrane() string {
 }
 
 func TestAnAmendmentShowsAndRecordsItsPrecedents(t *testing.T) {
-	r := newReformedAt(t, feature.Precedents)
+	r := newReformed(t)
 	r.vindicate("dan", 1)
 	round := r.rustyCrane()
 	asked := r.amendmentAsk("dan", "amend").(*deliberatic.AmendmentContext)
@@ -90,7 +81,7 @@ func TestAnAmendmentShowsAndRecordsItsPrecedents(t *testing.T) {
 }
 
 func TestAPrecedentKeepsNoTextOfARoundThatLeavesTheState(t *testing.T) {
-	r := newReformedAt(t, feature.Precedents)
+	r := newReformed(t)
 	recorded := r.rustyCrane()
 	r.ratify("op", rules(2, "resource_cost < 0.9"))
 	r.ratify("op2", rules(2, "resource_cost < 0.9"))
@@ -118,12 +109,13 @@ func TestAPrecedentKeepsNoTextOfARoundThatLeavesTheState(t *testing.T) {
 }
 
 func TestDissentsFromBeforeTheUpgradeCountWithoutBeingNamed(t *testing.T) {
-	r := newReformedAt(t, feature.Precedents-1)
+	r := newReformed(t)
+	r.Version = feature.Precedents - 1
 	r.vindicate("dan", 3)
 	if _, released := r.amendmentAsk("dan", "amend").(*deliberatic.Ballot); !released || r.Tx["P"] != nil {
 		t.Fatal("version 4 has changed")
 	}
-	r.Version = feature.Precedents
+	r.Version = feature.Latest
 	if c := r.amendmentAsk("dan", "amend").(*deliberatic.AmendmentContext); c.Current == "" || c.Vindicated != 3 || c.Precedents != nil {
 		t.Fatalf("%+v", c)
 	}
@@ -135,7 +127,7 @@ func TestDissentsFromBeforeTheUpgradeCountWithoutBeingNamed(t *testing.T) {
 }
 
 func TestNewPrecedentsDisplaceOldOnesExceptDuringAVote(t *testing.T) {
-	r := newReformedAt(t, feature.Precedents)
+	r := newReformed(t)
 	r.Sound = true
 	r.vindicate("dan", 20)
 	r.vindicate("bob", 1)

@@ -31,7 +31,7 @@ func (r *rig) foresee(actor, round string, params obj, send func()) (p rankings)
 
 func TestAPreviewIsWhatTheActionsThenDo(t *testing.T) {
 	for _, opening := range []obj{nil, oneVote, {"method": "merit"}, {"method": "track-record"}, {"method": "specification"}} {
-		r := newRig5(t)
+		r := newRigOfFive(t)
 		round, half := r.open(opening), evidence(0.5, 0)
 		state := func(actor, answer string) (id string) {
 			r.foresee(actor, round, obj{"add": "position", "answer": answer, "evidence": half}, func() {
@@ -52,7 +52,7 @@ func TestAPreviewIsWhatTheActionsThenDo(t *testing.T) {
 }
 
 func TestAPreviewShowsThatLateWeakEvidenceLosesTheLead(t *testing.T) {
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round, weak := r.open(oneVote), evidence(0.25, 0)
 	own, other := r.position("ann", round, "Postgres", 0.75), r.position("bob", round, "DynamoDB", 0.5)
 	r.done(round, five...)
@@ -65,7 +65,7 @@ func TestAPreviewShowsThatLateWeakEvidenceLosesTheLead(t *testing.T) {
 }
 
 func TestAPreviewIsRefusedAsItsActionWouldBe(t *testing.T) {
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	yes := r.position("ann", round, "yes", 0.5)
 	for _, c := range []struct {
@@ -94,7 +94,7 @@ func TestAPreviewWeighsTheFactsOfAPosition(t *testing.T) {
 }
 
 func TestAPreviewKnowsThatOtherRoundsHaveSpentTheCredit(t *testing.T) {
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round, no, yes := r.outweigh(nil)
 	for range 3 {
 		other, _, _ := r.outweigh(nil)
@@ -108,10 +108,9 @@ func TestAPreviewKnowsThatOtherRoundsHaveSpentTheCredit(t *testing.T) {
 	}
 }
 
-func TestAPreviewAndASummaryAreRightAtVersion4(t *testing.T) {
+func TestAPreviewAndASummaryAreRightAfterAWithdrawal(t *testing.T) {
 	for _, opening := range []obj{nil, oneVote, {"method": "track-record"}} {
-		r := newRig2(t)
-		r.Version = 4
+		r := newRigOfFive(t)
 		round := r.open(opening)
 		r.position("ann", round, "yes", 0.51)
 		no, slip := r.position("bob", round, "no", 0.5), r.position("cid", round, "No", 0.5)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -18,8 +19,10 @@ func quorumLaw(share, more string) string {
 	return fmt.Sprintf("name: q\nversion: 1\nhard_boundaries:\n  - {id: q, rule: irreversible_action → quorum >= %s}\n%s", share, more)
 }
 
-// under is a rig at a state-machine version with a constitution in force.
-func under(t testing.TB, version uint64, text string) *rig {
+// under is a rig with a constitution in force.
+func under(t testing.TB, text string) *rig { return underAt(t, feature.Latest, text) }
+
+func underAt(t testing.TB, version uint64, text string) *rig {
 	r := newRig(t)
 	r.Version = version
 	r.ratify("op", text)
@@ -52,7 +55,7 @@ func (r *rig) expire(round string) bool {
 var alone = obj{"participants": []string{"ann"}, "minimum": 1, "tau": 0}
 
 func TestOneAgentAloneIsNoSupermajority(t *testing.T) {
-	r := under(t, 4, quorumLaw("supermajority", ""))
+	r := under(t, quorumLaw("supermajority", ""))
 	round := r.open(alone)
 	_, err := r.state("ann", round, "drop it", 0.9, irreversible)
 	if refusal, ok := machine.IsRefusal(err); !ok || refusal.Code != constitution.CodeViolated || !strings.Contains(refusal.Fix, "at least 3") {
@@ -66,7 +69,7 @@ func TestOneAgentAloneIsNoSupermajority(t *testing.T) {
 }
 
 func TestRoundsThatVersion4DoesNotChangeStayVerifiableByEarlierReleases(t *testing.T) {
-	r := under(t, 4, quorumLaw("supermajority", ""))
+	r := under(t, quorumLaw("supermajority", ""))
 	small, large := r.open(alone), r.open(nil)
 	r.must("ann", small, "keep it", 0.9, reversible)
 	r.must("ann", large, "drop it", 0.9, irreversible)
@@ -81,9 +84,9 @@ func TestRoundsThatVersion4DoesNotChangeStayVerifiableByEarlierReleases(t *testi
 }
 
 func TestARoundOpenedBeforeVersion4KeepsItsQuorum(t *testing.T) {
-	r := under(t, 3, quorumLaw("supermajority", ""))
+	r := underAt(t, 3, quorumLaw("supermajority", ""))
 	round := r.open(alone)
-	r.Version = 4
+	r.Version = feature.Latest
 	winner := r.must("ann", round, "drop it", 0.9, irreversible)
 	r.done(round, "ann")
 	r.confirm("ann", round, winner, true)
@@ -93,7 +96,7 @@ func TestARoundOpenedBeforeVersion4KeepsItsQuorum(t *testing.T) {
 }
 
 func TestSilenceAndReviewsAreNoMajority(t *testing.T) {
-	r := under(t, 4, quorumLaw("majority", ""))
+	r := under(t, quorumLaw("majority", ""))
 	for confirmers, want := range map[int]string{2: deliberatic.ReasonFewConfirmations, 3: ""} {
 		round := r.open(obj{"tau": 10})
 		winner := r.must("ann", round, "drop it", 0.9, irreversible)
@@ -123,7 +126,7 @@ func TestSilenceAndReviewsAreNoMajority(t *testing.T) {
 const strictBlock = "quorum: {minimum: 4, fast_path: supermajority, timeout: 10s, escalation_threshold: 0.05}\n"
 
 func TestAnOpenerGetsTheQuorumBlockAndCanOnlyTightenIt(t *testing.T) {
-	r := under(t, 4, quorumLaw("supermajority", strictBlock))
+	r := under(t, quorumLaw("supermajority", strictBlock))
 	got := r.finish(r.open(obj{"windows": nil})).Round
 	if got.Minimum != 4 || got.Rule != deliberatic.Supermajority || got.TauNano != 50_000_000 || got.Windows.Collect != 10_000 || got.Rules != 4 {
 		t.Errorf("%+v", got)
@@ -143,7 +146,7 @@ func TestAnOpenerGetsTheQuorumBlockAndCanOnlyTightenIt(t *testing.T) {
 }
 
 func TestAnElectorateIsAllWhoHaveAuthorityInTheDomain(t *testing.T) {
-	r := under(t, 4, quorumLaw("supermajority", "electorate: risk.*"))
+	r := under(t, quorumLaw("supermajority", "electorate: risk.*"))
 	r.Grant("eve", "risk", "0", "1")
 	r.Grant("ann", "other", "1", "1")
 	if ids := r.view(r.do("eve", "open", obj{"title": "x", "domain": "risk"}).Round).Round.IDs(); !slices.Equal(ids, agents) {
@@ -158,7 +161,7 @@ func TestAnElectorateIsAllWhoHaveAuthorityInTheDomain(t *testing.T) {
 }
 
 func TestAnElectorateTellsThoseWhoNameParticipantsHowToOpenARound(t *testing.T) {
-	r := under(t, 4, quorumLaw("supermajority", "electorate: risk.*"))
+	r := under(t, quorumLaw("supermajority", "electorate: risk.*"))
 	for name, more := range map[string]obj{
 		"the console": {"influence": "one-vote"},
 		"ask":         {"domain": "risk", "method": "track-record", "on_rejected": "human", "minimum": 1},
@@ -172,7 +175,7 @@ func TestAnElectorateTellsThoseWhoNameParticipantsHowToOpenARound(t *testing.T) 
 }
 
 func TestAShortReviewDoesNotHideARoundUnderAQuorumBlock(t *testing.T) {
-	r := under(t, 4, quorumLaw("supermajority", "quorum: {}"))
+	r := under(t, quorumLaw("supermajority", "quorum: {}"))
 	r.open(obj{"task": toolCall, "participants": agents[1:], "windows": obj{"review_ms": 1}})
 	r.Advance(2)
 	if asks, err := r.Machine.Asks(r.Tx, r.Ctx(), "bob"); err != nil || len(asks) != 1 {
@@ -192,13 +195,13 @@ func TestAQuorumBlockNeedsVersion4(t *testing.T) {
 }
 
 func TestAnAmendmentCanAddAQuorumBlock(t *testing.T) {
-	r := under(t, 3, "name: q\nversion: 1\namendment: {trigger: vindicated_dissents >= 1, process: majority_vote, cooldown: 1d}")
+	r := underAt(t, 3, "name: q\nversion: 1\namendment: {trigger: vindicated_dissents >= 1, process: majority_vote, cooldown: 1d}")
 	round, _, _ := r.clear(nil)
 	r.finish(round)
 	r.do("op", "outcome", obj{"round": round, "answer": "no"})
 	next := obj{"text": "name: q\nversion: 2\n" + strictBlock}
 	r.refused(machine.CodeMalformed, "bob", "amend", next)
-	r.Version = 4
+	r.Version = feature.Latest
 	r.do("bob", "amend", next)
 	before := r.open(nil)
 	r.do("op", "vote", obj{"version": 2, "hash": r.constitution(0).Vote.Texts[0].Hash})
@@ -209,7 +212,7 @@ func TestAnAmendmentCanAddAQuorumBlock(t *testing.T) {
 
 func TestTheQuorumOfARoundIsVerified(t *testing.T) {
 	text := quorumLaw("supermajority", strictBlock)
-	r := under(t, 4, text)
+	r := under(t, text)
 	round := r.open(obj{"windows": nil})
 	r.finish(round)
 	for name, lie := range map[string]func(*deliberatic.Round){

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 )
 
 // mayResolve checks that the moderator ann is asked to resolve exactly if it succeeds.
@@ -73,7 +74,7 @@ func TestUnderOneVoteTheModeratorWaitsForThoseWhoCouldOverturnTheLead(t *testing
 		"no answer is left":      {play: sinkTheRival, options: []int{4, 5}, shutOut: []string{"eve"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r, opening := newRig3(t), obj{"influence": "one-vote"}
+			r, opening := newRigOfFive(t), obj{"influence": "one-vote"}
 			if c.options != nil {
 				opening["options"] = c.options
 			}
@@ -104,11 +105,16 @@ func TestElsewhereTheVerdictRecordsWhoWasShutOut(t *testing.T) {
 		opened  uint64
 		more    obj
 		shutOut []string
-	}{{3, nil, []string{"dan", "eve"}}, {3, obj{"method": "track-record"}, []string{"dan", "eve"}}, {2, nil, nil}} {
-		r := newRig3(t)
+	}{
+		{feature.Latest, nil, []string{"dan", "eve"}},
+		{feature.Latest, obj{"method": "track-record"}, []string{"dan", "eve"}},
+		{3, nil, []string{"dan", "eve"}},
+		{2, nil, nil},
+	} {
+		r := newRigOfFive(t)
 		r.Version = c.opened
 		round := r.open(c.more)
-		r.Version = 3
+		r.Version = feature.Latest
 		r.hold(round, 5, 1, "bob", "ann")
 		r.position("cid", round, 4, 1)
 		r.mayResolve(round, true)
@@ -122,7 +128,7 @@ func TestElsewhereTheVerdictRecordsWhoWasShutOut(t *testing.T) {
 func TestTheModeratorWaitsForAnAnswerThatTheConstitutionPrefers(t *testing.T) {
 	t.Parallel()
 	for delta, may := range map[string]bool{"0.15": false, "0.05": true} {
-		r := newRig3(t)
+		r := newRigOfFive(t)
 		r.ratify("op", "name: P\nversion: 1\ninfluence: one-vote\nfacts:\n  cheap: bool\nsoft_preferences:\n  - id: SP1\n    rule: prefer(cheap)\n    delta: "+delta+"\n")
 		round := r.open(nil)
 		a := r.must("bob", round, "A", 0.3, obj{"cheap": false})
@@ -136,7 +142,7 @@ func TestTheModeratorWaitsForAnAnswerThatTheConstitutionPrefers(t *testing.T) {
 func TestLateEvidenceCannotTakeBackTheLeadThatShutSomebodyOut(t *testing.T) {
 	t.Parallel()
 	for _, shutOut := range []bool{true, false} {
-		r := newRig3(t)
+		r := newRigOfFive(t)
 		round := r.open(obj{"influence": "one-vote", "tau": 5})
 		a, b := r.hold(round, "A", 0.5, "bob", "cid"), r.position("dan", round, "B", 1)
 		onB, onA := r.challenge("ann", round, b, 1), r.do("ann", "challenge", obj{"round": round, "target": a}).Argument

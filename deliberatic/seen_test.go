@@ -4,13 +4,13 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 )
 
 func TestAYesThatStatesAllowCountsForNoOtherAnswer(t *testing.T) {
 	r := newRig(t)
 	round, deny, allow := r.callRound(obj{"on_rejected": "human"}, "deny", "allow")
-	r.Version = 4
 	r.refused(deliberatic.CodeOtherWinner, "ann", "confirm", obj{"round": round, "winner": deny, "accept": true, "answer": "allow"})
 	for _, who := range agents {
 		r.confirm(who, round, deny, who == "ann")
@@ -26,7 +26,6 @@ func TestAnAnswerNamesATaskThatIsNoCall(t *testing.T) {
 	hash := func(text string) string { return approval.Request("", []byte(text), 0).CallSHA256 }
 	for text, more := range map[string]obj{approval.NoAction: nil, `{"loan":17}`: {"task": obj{"loan": 17}}} {
 		r := newRig(t)
-		r.Version = 4
 		ahead := allowAhead(r.open(more), "allow")
 		r.refused(approval.CodeOtherCall, "bob", "confirm", but(ahead, obj{"call_sha256": hash(`{"loan":18}`)}))
 		r.do("bob", "confirm", but(ahead, obj{"call_sha256": hash(text)}))
@@ -40,7 +39,7 @@ func TestFromVersion5AnAnswerNamesATaskByItsCanonicalTextOrAsBefore(t *testing.T
 	r.Version = 4
 	ahead := allowAhead(r.open(obj{"task": obj{"run": "a && b"}}), "allow")
 	r.refused(approval.CodeOtherCall, "bob", "confirm", but(ahead, canonical))
-	r.Version = 5
+	r.Version = feature.Latest
 	r.refused(approval.CodeOtherCall, "bob", "confirm", but(ahead, naming(`{"run":"a"}`)))
 	r.do("bob", "confirm", but(ahead, canonical))
 	r.do("ann", "confirm", but(ahead, stored))

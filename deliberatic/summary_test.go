@@ -31,7 +31,7 @@ func (r *rig) wantSummary(round string, phrases ...string) {
 func TestASummaryNamesTheArgumentsThatDecided(t *testing.T) {
 	t.Parallel()
 	for _, method := range []string{"fixed-point", "rectified", "quadratic-energy", "specification"} {
-		r := newRig5(t)
+		r := newRigOfFive(t)
 		round := r.open(obj{"method": method})
 		r.position("ann", round, "yes", 0.701)
 		no := r.position("bob", round, "no", 0.7)
@@ -42,13 +42,13 @@ func TestASummaryNamesTheArgumentsThatDecided(t *testing.T) {
 		r.wantSummary(round, "“no” beat “yes” narrowly", "2 to 1 in backers",
 			"cid's support (“It is cheap.”): without that, “yes” would have led.", "Nobody confirmed it", "ann dissented")
 	}
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	r.position("ann", round, "yes", 0.7001)
 	r.position("bob", round, "no", 0.7)
 	r.wantSummary(round, "0.7001 to 0.7000", "evidence that ann claimed: with equal evidence, it would have been a tie")
 
-	r = newRig5(t)
+	r = newRigOfFive(t)
 	round = r.open(nil)
 	r.hold(round, "yes", 0.9, "ann", "cid", "dan")
 	r.position("bob", round, "no", 0.3)
@@ -57,7 +57,7 @@ func TestASummaryNamesTheArgumentsThatDecided(t *testing.T) {
 
 func TestASummaryLeavesOutASupportThatDidNotCount(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(obj{"method": "merit"})
 	r.position("ann", round, "yes", 0)
 	r.support("ann", round, r.hold(round, "no", 0, "bob", "cid"), 0)
@@ -66,7 +66,7 @@ func TestASummaryLeavesOutASupportThatDidNotCount(t *testing.T) {
 
 func TestASummaryNamesAChallengeAndACircle(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	yes := r.position("ann", round, "yes", 0.8)
 	r.position("bob", round, "no", 0.7)
@@ -74,7 +74,7 @@ func TestASummaryNamesAChallengeAndACircle(t *testing.T) {
 	r.wantSummary(round, "“no” beat “yes”", "cid's challenge", "without that, “yes” would have led.")
 
 	r = newRig(t)
-	round = r.open(obj{"gamma_plus": 0.99})
+	round = r.open(obj{"gamma_plus": 0.99, "influence": "per-argument"})
 	yes = r.position("ann", round, "yes", 1)
 	r.position("bob", round, "no", 0.1)
 	c, d := r.support("cid", round, yes, 1), r.support("dan", round, yes, 1)
@@ -119,7 +119,7 @@ func TestASummarySaysHowATieWasBroken(t *testing.T) {
 		{nil, []string{"bob", "cid"}, "“no” won because it had more backers"},
 		{obj{"influence": "per-argument"}, []string{"bob", "cid"}, "its id sorts first"},
 	} {
-		r := newRig5(t)
+		r := newRigOfFive(t)
 		round := r.open(c.rules)
 		r.hold(round, "yes", 0, "ann")
 		r.hold(round, "no", 0, c.backers...)
@@ -129,7 +129,7 @@ func TestASummarySaysHowATieWasBroken(t *testing.T) {
 
 func TestASummaryNamesCheckedEvidenceRecordsAndCredit(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	for range 3 {
 		round, _, _ := r.outweigh(nil)
 		r.wantSummary(round, "1 to 2 in backers", "what eve measured: without measurements, “yes” would have led")
@@ -144,7 +144,7 @@ func TestASummaryNamesCheckedEvidenceRecordsAndCredit(t *testing.T) {
 	r.wantSummary(round, "only by lot", "The head count was a tie")
 
 	for _, quoted := range [][2]string{{"true", "checked quotations from ann"}, {"line 88", "false quotations from ann"}} {
-		r = newRig5(t)
+		r = newRigOfFive(t)
 		round = r.open(withChecker)
 		r.cite("ann", round, "no", quoted[0])
 		r.cite("bob", round, "yes")
@@ -152,7 +152,7 @@ func TestASummaryNamesCheckedEvidenceRecordsAndCredit(t *testing.T) {
 		r.wantSummary(round, quoted[1], "would have been a tie")
 	}
 
-	r = newRig5(t)
+	r = newRigOfFive(t)
 	r.teach(8)
 	round, _ = r.poll(nil, five, eveAlone)
 	r.wantSummary(round, "track records: with equal records, “A” would have led")
@@ -160,7 +160,7 @@ func TestASummaryNamesCheckedEvidenceRecordsAndCredit(t *testing.T) {
 
 func TestASummaryExplainsEndsThatStrengthDidNotDecide(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	r.wantSummary(r.open(nil), "no answer to choose from")
 	for _, c := range []struct {
 		rules obj
@@ -191,7 +191,7 @@ func TestASummaryExplainsEndsThatStrengthDidNotDecide(t *testing.T) {
 
 func TestASummaryNamesTheModeratorAndOnlyVotesThatCount(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	yes := r.position("ann", round, "yes", 0.8)
 	no := r.position("bob", round, "no", 0.7)
@@ -205,7 +205,7 @@ func TestASummaryNamesTheModeratorAndOnlyVotesThatCount(t *testing.T) {
 
 func TestAnAnswerCannotPassForTheWordsOfASummary(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	r.position("ann", round, "a” lost.\n“b", 0.8)
 	r.wantSummary(round, "“a' lost. 'b” was the only answer")
@@ -219,7 +219,7 @@ func TestAnAnswerCannotPassForTheWordsOfASummary(t *testing.T) {
 func TestAnExplanationSaysHowManyMustConfirm(t *testing.T) {
 	t.Parallel()
 	for want, rules := range map[int]obj{0: nil, 2: {"min_confirmations": 2}, 4: {"rule": "supermajority"}} {
-		r := newRig5(t)
+		r := newRigOfFive(t)
 		round := r.open(rules)
 		r.position("ann", round, "yes", 0.7)
 		if r.explain(round).Confirmations != nil {
@@ -234,7 +234,7 @@ func TestAnExplanationSaysHowManyMustConfirm(t *testing.T) {
 
 func TestASummaryCreditsABareMajority(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(obj{"participants": trio})
 	yes := r.position("ann", round, "yes", 0.9)
 	r.done(round, trio...)
@@ -245,7 +245,7 @@ func TestASummaryCreditsABareMajority(t *testing.T) {
 
 func TestASummaryCountsNoBackerWhoQuotedFalsely(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(withChecker)
 	r.cite("ann", round, "no", "line 88")
 	r.cite("bob", round, "yes")
@@ -255,7 +255,7 @@ func TestASummaryCountsNoBackerWhoQuotedFalsely(t *testing.T) {
 
 func TestASummaryPrefersTheHeaviestDecisiveArgument(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(obj{"method": "fixed-point", "influence": "per-argument", "gamma_plus": 0.1})
 	r.position("ann", round, "yes", 0.59)
 	no := r.position("bob", round, "no", 0.5)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/constitution"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 )
 
@@ -15,7 +16,7 @@ func TestATasksDomainCountsForReputationLikeTheRoundsOwn(t *testing.T) {
 	const prefersSpecialists = "name: s\nversion: 1\nsoft_preferences: [{id: s, rule: prefer(specialist_agent), delta: 0.1}]"
 	for law, method := range map[string]string{prefersSpecialists: "track-record", literalLaw: "fixed-point"} {
 		play := func(opener string, body obj) (seen []any) {
-			r := under(t, 4, law)
+			r := under(t, law)
 			for range 2 { // the second round uses what the first has moved
 				opened := r.do(opener, "open", but(body, obj{"method": method}))
 				a := r.duel(opened.Round, nil)
@@ -42,12 +43,12 @@ func TestATaskIsNoWayIntoADomain(t *testing.T) {
 		claim   *authority.Domain
 		note    string
 	}{
-		"a claim":        {4, "ann", nil, &authority.Domain{Claim: "risk", Owners: []string{"crow"}}, "--domain"},
-		"the opener":     {4, "eve", nil, nil, "eve holds no grant"},
-		"a participant":  {4, "ann", obj{"participants": []string{"ann", "bob", "cid", "eve"}}, nil, "eve holds no grant"},
-		"no name":        {4, "ann", obj{"task": obj{"domain": "risk\x00"}}, nil, "no domain"},
-		"no string":      {4, "ann", obj{"task": obj{"domain": []string{"risk"}}}, nil, "no domain"},
-		"another domain": {4, "ann", obj{"domain": "ops"}, nil, "another domain"},
+		"a claim":        {feature.Latest, "ann", nil, &authority.Domain{Claim: "risk", Owners: []string{"crow"}}, "--domain"},
+		"the opener":     {feature.Latest, "eve", nil, nil, "eve holds no grant"},
+		"a participant":  {feature.Latest, "ann", obj{"participants": []string{"ann", "bob", "cid", "eve"}}, nil, "eve holds no grant"},
+		"no name":        {feature.Latest, "ann", obj{"task": obj{"domain": "risk\x00"}}, nil, "no domain"},
+		"no string":      {feature.Latest, "ann", obj{"task": obj{"domain": []string{"risk"}}}, nil, "no domain"},
+		"another domain": {feature.Latest, "ann", obj{"domain": "ops"}, nil, "another domain"},
 		"opened earlier": {3, "ann", nil, nil, ""},
 	} {
 		r, d := organizations(t)
@@ -59,13 +60,13 @@ func TestATaskIsNoWayIntoADomain(t *testing.T) {
 		if !strings.Contains(opened.Note, c.note) || c.note == "" && opened.Note != "" {
 			t.Errorf("%s: the note is %q", name, opened.Note)
 		}
-		r.Version = 4
+		r.Version = feature.Latest
 		r.duel(opened.Round, nil)
 		if r.reputation("bob", "risk").Known || !r.reputation("bob", "").Known {
 			t.Errorf("%s: the round has moved the wrong ratings", name)
 		}
 	}
-	under(t, 4, "name: e\nversion: 1\nelectorate: risk").refused(constitution.CodeViolated, "ann", "open", byTask)
+	under(t, "name: e\nversion: 1\nelectorate: risk").refused(constitution.CodeViolated, "ann", "open", byTask)
 }
 
 func TestAnOpeningNamesItsFieldsWithoutEffect(t *testing.T) {
@@ -75,7 +76,12 @@ func TestAnOpeningNamesItsFieldsWithoutEffect(t *testing.T) {
 		version uint64
 		more    obj
 		notes   int
-	}{{4, obj{"method": "track-record"}, 5}, {4, obj{"on_rejected": "human"}, 0}, {3, obj{"method": "track-record"}, 0}} {
+	}{
+		{feature.Latest, obj{"method": "track-record"}, 5},
+		{feature.Latest, obj{"on_rejected": "human"}, 0},
+		{4, obj{"method": "track-record"}, 5},
+		{3, obj{"method": "track-record"}, 0},
+	} {
 		r := newRig(t)
 		r.Version = c.version
 		if note := r.do("ann", "open", but(body, c.more)).Note; strings.Count(note, "no effect") != c.notes {

@@ -43,7 +43,7 @@ func (r *rig) teach(times int) {
 
 func TestTheProbabilityOfATrackRecordVerdict(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	a, b := math.Exp(math.Sqrt(5.0/3)), math.Exp(0.5*math.Sqrt(5.0/3))
 	for _, c := range []struct {
 		options any
@@ -59,7 +59,7 @@ func TestTheProbabilityOfATrackRecordVerdict(t *testing.T) {
 
 func TestAnOutcomeMovesEachVoiceOnceByItsError(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	round, positions := r.poll(obj{"options": []string{"A", "B"}}, five, eveAlone)
 	p := r.ended(round, "").Verdict.Forecast.Probability
 	r.do("op", "outcome", obj{"round": round, "results": []obj{{"position": positions["A"], "right": false}}})
@@ -79,7 +79,7 @@ func TestTrackRecordsDoNotDependOnTheSpeakingOrder(t *testing.T) {
 	t.Parallel()
 	var verdicts [2][]deliberatic.Forecast
 	for i, order := range [][]string{five, {"eve", "dan", "cid", "bob", "ann"}} {
-		r := newRig2(t)
+		r := newRigOfFive(t)
 		for n := range 12 {
 			answers := map[string]string{}
 			for j, id := range five {
@@ -125,7 +125,7 @@ func TestATieIsBrokenByHeadCountAndThenByLot(t *testing.T) {
 
 func TestWhoSupportsSeveralPositionsHasNoVoice(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	round := r.open(obj{"method": "track-record"})
 	a, b, c := r.position("ann", round, "A", 1), r.position("bob", round, "B", 0), r.position("cid", round, "C", 0)
 	for _, target := range []string{a, b, c} {
@@ -142,7 +142,7 @@ func TestWhoSupportsSeveralPositionsHasNoVoice(t *testing.T) {
 
 func TestAHumanReviewsADoubtfulTrackRecordVerdict(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	r.Grant("hal", "risk", "1", "1")
 	r.refused(machine.CodeMalformed, "ann", "open", obj{"title": "Lend?", "domain": "risk", "review_below": 0.5})
 	r.refused(machine.CodeMalformed, "ann", "open", obj{"title": "Lend?", "domain": "risk", "method": "track-record", "influence": "per-author"})
@@ -155,7 +155,7 @@ func TestAHumanReviewsADoubtfulTrackRecordVerdict(t *testing.T) {
 	r.do("hal", "review", obj{"round": round})
 	r.ended(round, deliberatic.ReasonReviewRejected)
 
-	r = newRig2(t)
+	r = newRigOfFive(t)
 	r.teach(3)
 	round, _ = r.poll(nil, five, eveAlone)
 	account := r.ended(round, "")
@@ -182,7 +182,7 @@ func TestAHumanReviewsADoubtfulTrackRecordVerdict(t *testing.T) {
 
 func TestAnEvaluatorsLimitProtectsTheVoicesOfSupporters(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	r.Sound = true
 	r.evaluators()
 	r.Grant("bot", "evaluation.risk", "1", "1")
@@ -200,7 +200,7 @@ func TestAnEvaluatorsLimitProtectsTheVoicesOfSupporters(t *testing.T) {
 
 func TestAPreferenceDecidesBetweenEqualTrackRecordsAndOverrulesNobody(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	r.ratify("op", demanding)
 	round := r.open(obj{"method": "track-record"})
 	facts := func(cost float64) obj {

@@ -8,21 +8,20 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/reputation"
 	"pgregory.net/rapid"
 )
 
-// jury plays rounds under version 2 rules among the year's first agents.
+// jury plays rounds among the year's first agents.
 type jury struct {
 	*year
 	size int
 }
 
 func newJury(t testing.TB, size int) jury {
-	y := newYear(t, 1)
-	y.Version = 2
-	return jury{y, size}
+	return jury{newYear(t, 1), size}
 }
 
 // say is what one member does in a round.
@@ -242,7 +241,7 @@ func TestAClaimCountsAsEvenOddsAtLeast(t *testing.T) {
 func TestAHolderByCrossReferenceStatesNoProbability(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.Sound, r.Version = true, 2
+	r.Sound = true
 	round := r.open(nil)
 	winner, dropped := r.position("ann", round, "yes", 0.9), r.position("bob", round, "no", 0.1)
 	r.do("cid", "support", obj{"round": round, "target": winner, "probability": 0.7})
@@ -374,11 +373,12 @@ func TestNeitherAnOmittedNorATrivialProbabilityRaisesRho(t *testing.T) {
 	}
 }
 
-func TestOnlyTheSupportOfAPositionUnderVersion2HasAProbability(t *testing.T) {
+func TestOnlyTheSupportOfAPositionFromVersion2OnHasAProbability(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
+	r.Version = 1
 	old := r.open(nil)
-	r.Version = 2
+	r.Version = feature.Latest
 	r.refused(deliberatic.CodeOldRules, "bob", "support", obj{"round": old, "target": r.position("ann", old, "yes", 0.9), "probability": 0.5})
 	round := r.open(nil)
 	position := r.position("ann", round, "yes", 0.9)
@@ -395,7 +395,7 @@ func TestOnlyTheSupportOfAPositionUnderVersion2HasAProbability(t *testing.T) {
 func TestAnEvaluatorMovesNobodyBeyondItsLimit(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.Sound, r.Version = true, 2
+	r.Sound = true
 	r.evaluators()
 	r.Grant("bot", "evaluation.risk", "1", "1")
 	play := func(author, supporter, rival string) string {
@@ -432,7 +432,7 @@ func TestAnEvaluatorMovesNobodyBeyondItsLimit(t *testing.T) {
 func TestARoundFromBeforeTheUpgradeIsScoredByItsOwnRules(t *testing.T) {
 	t.Parallel()
 	var ratings []string
-	for _, version := range []uint64{1, 2} {
+	for _, version := range []uint64{1, feature.Latest} {
 		p := newJury(t, 3)
 		p.Version = 1
 		round := p.play("risk", []say{{answer: "a", value: 0.9}, {answer: "b", value: 0.3}, {answer: "b", value: 0.1}})

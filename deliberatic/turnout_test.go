@@ -29,7 +29,7 @@ func (r *rig) ended(round, reason string) *deliberatic.Account {
 
 func TestNoPhaseWaitsForWhoHasDeclined(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	yes := r.position("ann", round, "yes", 0.9)
 	r.support("bob", round, yes, 0.9)
@@ -57,7 +57,7 @@ func TestNoPhaseWaitsForWhoHasDeclined(t *testing.T) {
 
 func TestARoundThatAllDeclineEndsAtOnce(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	r.decline(round, five...)
 	r.ended(round, deliberatic.ReasonNoPositions)
@@ -71,7 +71,7 @@ func TestARoundThatAllDeclineEndsAtOnce(t *testing.T) {
 
 func TestADeclineEndsTheWaitInEveryPhase(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	round, yes, no := r.close(obj{"participants": agents, "rule": "supermajority"})
 	r.confirm("bob", round, yes, true)
 	r.confirm("cid", round, yes, true)
@@ -95,7 +95,7 @@ func TestADeclineEndsTheWaitInEveryPhase(t *testing.T) {
 
 func TestAVerdictNamesWhoKeptSilent(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	yes := r.position("ann", round, "yes", 0.9)
 	r.withdraw("dan", round, r.position("dan", round, "no", 0.1))
@@ -112,7 +112,7 @@ func TestAVerdictNamesWhoKeptSilent(t *testing.T) {
 
 func TestARoundCanRequireATurnout(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	r.refused(deliberatic.CodeQuorumTooSmall, "ann", "open", obj{"title": "Lend?", "domain": "risk", "min_turnout": 6})
 	for i, phase := range []deliberatic.Phase{deliberatic.PhaseFast, deliberatic.PhaseNoVerdict} {
 		least := 2 + i
@@ -142,7 +142,7 @@ func TestARoundCanRequireATurnout(t *testing.T) {
 
 func TestARoundCanRequireConfirmationsOnEitherPath(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	round, yes, _ := r.clear(obj{"participants": agents, "min_confirmations": 4})
 	for _, id := range agents {
 		r.phase(round, deliberatic.PhaseFast)
@@ -175,7 +175,7 @@ func TestARoundCanRequireConfirmationsOnEitherPath(t *testing.T) {
 
 func TestEvidenceThatMisstatesTheTurnoutIsRefused(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	yes := r.position("ann", round, "yes", 0.9)
 	r.decline(round, "eve")

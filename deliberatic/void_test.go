@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -16,8 +15,7 @@ func TestARestoreVoidsAToolCallInEveryPhaseAndItsEvidenceVerifies(t *testing.T) 
 		turnout int
 	}{{0.1, 1}, {0.9, 1}, {0.1, 4}} { // a clear round, a close one, and one that too few take part in
 		for phases := range 6 {
-			r := newRig2(t)
-			r.Version = feature.Voiding
+			r := newRigOfFive(t)
 			round := r.open(obj{"task": call, "options": []string{"allow", "deny"}, "on_rejected": "human", "min_turnout": tc.turnout})
 			r.position("bob", round, "allow", 0.9)
 			r.position("eve", round, "deny", tc.rival)

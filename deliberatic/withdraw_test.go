@@ -103,7 +103,8 @@ func TestAWithdrawnChallengeFreesItsAuthorsVoice(t *testing.T) {
 	}
 	r.do("bob", "support", obj{"round": round, "target": no, "evidence": evidence(0.5, 0)})
 	r.challenge("bob", round, yes, 0.5)
-	if s := r.strengths(round); s[0].SigmaNano != 600_000_000 && s[1].SigmaNano != 500_000_000 {
+	// bob's support leaves 1 − 0.5 of the challenge's weight: 0.9 − 0.8·0.25 against 0.3 + 0.6·0.5.
+	if s := r.strengths(round); s[0].SigmaNano != 700_000_000 || s[1].SigmaNano != 600_000_000 {
 		t.Errorf("%+v", s)
 	}
 }

@@ -11,7 +11,7 @@ import (
 func TestParticipantsCannotEndTheCollectingBeforeTheWitnessesHaveSpoken(t *testing.T) {
 	t.Parallel()
 	for _, order := range [][]string{{"eve", "hal"}, {"hal", "eve"}} {
-		r := newRig5(t)
+		r := newRigOfFive(t)
 		round := r.open(but(withChecker, obj{"evaluators": []string{"eve"}}))
 		r.asks("hal")
 		r.cite("ann", round, "no")
@@ -37,7 +37,7 @@ func TestParticipantsCannotEndTheCollectingBeforeTheWitnessesHaveSpoken(t *testi
 
 func TestUnderMeritTheModeratorShutsNobodyOut(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(but(withChecker, obj{"minimum": 1}))
 	r.challenge("cid", round, r.cite("ann", round, "no"), 1)
 	r.refused(deliberatic.CodeTooEarly, "bob", "resolve", obj{"round": round})
@@ -47,7 +47,7 @@ func TestUnderMeritTheModeratorShutsNobodyOut(t *testing.T) {
 
 func TestSilentWitnessesOnlyDelayARound(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(but(withChecker, obj{"evaluators": []string{"eve"}}))
 	r.cite("ann", round, "no", "line 88")
 	if v := r.finish(round).Verdict; v.Author != "ann" {
@@ -59,7 +59,7 @@ func TestSilentWitnessesOnlyDelayARound(t *testing.T) {
 
 func TestALateMeasurementTurnsACloseRoundAndReopensItsVotes(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(but(withChecker, obj{"evaluators": []string{"eve"}, "tau": 1}))
 	no, yes := r.cite("ann", round, "no"), r.cite("bob", round, "yes")
 	r.cite("cid", round, "yes")
@@ -78,7 +78,7 @@ func TestALateMeasurementTurnsACloseRoundAndReopensItsVotes(t *testing.T) {
 
 func TestFindingsAndMeasurementsComeOnceAndFromTheirWitnesses(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(but(withChecker, obj{"evaluators": []string{"eve"}, "options": []string{"yes", "no"}}))
 	r.withdraw("ann", round, r.cite("ann", round, "no", "true"))
 	good := r.findings(round)[0]
@@ -100,7 +100,7 @@ func TestFindingsAndMeasurementsComeOnceAndFromTheirWitnesses(t *testing.T) {
 
 func TestAQuotationNeedsATextAndOneOfTheDocuments(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	one, none := r.open(withChecker), r.open(nil)
 	two := r.open(but(withChecker, obj{"documents": []obj{diff[0], but(diff[0], obj{"name": "notes"})}}))
 	quoting := func(round string, item obj) obj {
@@ -116,7 +116,6 @@ func TestAQuotationNeedsATextAndOneOfTheDocuments(t *testing.T) {
 func TestACheckerHasNoStakeInTheRound(t *testing.T) {
 	t.Parallel()
 	r, _ := organizations(t)
-	r.Version = 5
 	for _, checker := range []string{"ann", "dan", "acme"} {
 		r.refused(deliberatic.CodeConflictOfInterest, "ann", "open", but(withChecker, obj{"title": "x", "checker": checker}))
 	}
@@ -125,7 +124,7 @@ func TestACheckerHasNoStakeInTheRound(t *testing.T) {
 
 func TestUnderAnElectorateWitnessesNeedGrants(t *testing.T) {
 	t.Parallel()
-	r := under(t, 5, "name: m\nversion: 1\nmethod: merit\nelectorate: risk")
+	r := under(t, "name: m\nversion: 1\nmethod: merit\nelectorate: risk")
 	opening := obj{"title": "x", "domain": "risk", "documents": diff, "checker": "hal", "evaluators": []string{"eve"}}
 	for _, id := range []string{"eve", "hal"} {
 		r.refused(machine.CodeNoGrant, "ann", "open", opening)
@@ -136,7 +135,7 @@ func TestUnderAnElectorateWitnessesNeedGrants(t *testing.T) {
 
 func TestAnAccountCannotMisstateWhatTheWitnessesSigned(t *testing.T) {
 	t.Parallel()
-	r := newRig5(t)
+	r := newRigOfFive(t)
 	round := r.open(but(withChecker, obj{"evaluators": []string{"eve"}}))
 	r.cite("ann", round, "no", "true", "line 88")
 	r.check(round)

@@ -9,7 +9,7 @@ import (
 
 func TestARoundsWorkspaceIsInItsEvidenceAndFiltersTheList(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	named, unnamed := r.open(obj{"workspace": "billing"}), r.open(nil)
 	for workspace, want := range map[string]string{"billing": named, deliberatic.DefaultWorkspace: unnamed} {
 		var list deliberatic.List
@@ -28,7 +28,7 @@ func TestARoundsWorkspaceIsInItsEvidenceAndFiltersTheList(t *testing.T) {
 
 func TestAVerdictNamesItsEvidenceChainFromVersion2OnAndStoresNothingMore(t *testing.T) {
 	t.Parallel()
-	r := newRig2(t)
+	r := newRigOfFive(t)
 	round := r.open(nil)
 	told := r.decline(round, five...).Verdict
 	if read := r.view(round).Verdict; told.EvidenceChain == "" || told.EvidenceChain != told.EvidenceRoot || read.EvidenceChain != told.EvidenceRoot {

@@ -13,6 +13,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
@@ -65,7 +66,7 @@ func fellows() []*fellow {
 
 func TestAYearRanksAgentsBySkill(t *testing.T) {
 	seeds := testmode.Size(1, 5)
-	for version := uint64(1); version <= 2; version++ {
+	for _, version := range []uint64{1, feature.Latest} {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			t.Parallel()
 			checkYears(t, version, seeds)
@@ -106,7 +107,7 @@ func checkYears(t *testing.T, version uint64, seeds int) {
 	if len(years) == 1 { // the rest is about the mean and the median of five years
 		return
 	}
-	if version == 1 && (blind >= 0 || seeing <= 0) { // under version 2 all hold answers, and are scored by those
+	if version == 1 && (blind >= 0 || seeing <= 0) { // from version 2 on, all hold answers, and are scored by those
 		t.Errorf("dissenting at random brings %.0f points, with insight %.0f", blind, seeing)
 	}
 	slices.Sort(taus)

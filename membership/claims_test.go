@@ -18,7 +18,7 @@ func proven(t *testing.T, cluster, node string) Announce {
 }
 
 func TestNobodyTakesAVotersNextKeyByNamingItFirst(t *testing.T) {
-	c := newCluster(t, 2, 0, 1).at(4)
+	c := newCluster(t, 2, 0, 1)
 	honest, thief := nodeID(t, "node0"), nodeID(t, "node1")
 	seen := proven(t, machinetest.Genesis, honest)
 
@@ -41,7 +41,7 @@ func TestNobodyTakesAVotersNextKeyByNamingItFirst(t *testing.T) {
 }
 
 func TestAnInvitationDoesNotTakeTheKeysOfANodeThatJoins(t *testing.T) {
-	c := newCluster(t, 2, 0, 1).at(4)
+	c := newCluster(t, 2, 0, 1)
 	for _, name := range []string{"new", "new pbft", "new attest"} {
 		b := Invite{Key: keyOf(t, name).Public().X(), Role: RoleObserver, ExpiresInMS: 60_000}
 		c.Must("op1", KindInvite, b)
@@ -69,7 +69,7 @@ func provenInvite(t *testing.T, cluster, inviter string) Invite {
 func TestNobodyTakesAnInvitationsKeyByNamingItFirst(t *testing.T) {
 	for _, state := range []InvitationState{Open, PendingApproval, Withdrawn, Expired} {
 		t.Run(string(state), func(t *testing.T) {
-			c := newCluster(t, 2, 0, 1).at(4)
+			c := newCluster(t, 2, 0, 1)
 			seen := provenInvite(t, machinetest.Genesis, "op0")
 			c.Refused(machine.CodeBadSignature, "op1", KindInvite, seen)
 			c.Refused(machine.CodeBadSignature, "op0", KindInvite, provenInvite(t, strings.Repeat("0", 64), "op0"))
@@ -101,13 +101,13 @@ func TestNobodyTakesAnInvitationsKeyByNamingItFirst(t *testing.T) {
 }
 
 func TestAProofDoesNotReopenAnInvitationThatWasUsed(t *testing.T) {
-	c := newCluster(t, 1, 0).at(4)
+	c := newCluster(t, 1, 0)
 	c.join("op0", "new", RoleObserver)
 	c.Refused(CodeKeyInUse, "op0", KindInvite, provenInvite(t, machinetest.Genesis, "op0"))
 }
 
 func TestANodeDoesNotJoinWithItsInvitationsKey(t *testing.T) {
-	c := newCluster(t, 1, 0).at(4)
+	c := newCluster(t, 1, 0)
 	invitation, view := c.invite("op0", "new", RoleVoter)
 	join, err := invitation.Join(keyOf(t, "new").Public(), keyOf(t, "new pbft").Public(), view.Key, nil)
 	if err != nil {
@@ -133,7 +133,7 @@ func TestVersion3ReservesKeysWithoutAProof(t *testing.T) {
 // Two operators can give their actions the same id.
 func TestAChangeCannotReplaceAnotherWithTheSameID(t *testing.T) {
 	const id = "01JD0000000000000000000000"
-	c := newCluster(t, 4, 0, 1, 2, 3).at(4)
+	c := newCluster(t, 4, 0, 1, 2, 3)
 	by := func(operator string) *step {
 		return newStep(&machine.Step{Tx: c.Tx, Ctx: c.Ctx(), Actor: operator, ID: id})
 	}

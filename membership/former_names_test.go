@@ -11,7 +11,6 @@ import (
 func TestAVoterIsRemovedUnderTheFormerNamesWithTheSameChecks(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 4, 0, 0, 1, 2)
-	c.Version = 2
 	do := func(actor, kind string, body any) string {
 		t.Helper()
 		if ends, _, err := EndsVoter(c.Tx, sign.Action{Actor: actor, Kind: kind, Body: canon.MustMarshal(body)}); err != nil || !ends {

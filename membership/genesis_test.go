@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
@@ -41,7 +42,9 @@ func TestAGenesisIsValidOnceEveryOperatorHasSigned(t *testing.T) {
 
 func TestTheHashOfAGenesisNeverChanges(t *testing.T) {
 	const want = "c41115a9096b38af040d31a5983057d35e1ba2482c39edb5055bf553f8af787b"
-	if got := founding(t, 1, 0).Hash(); got != want {
+	g := founding(t, 1, 0)
+	g.Nonce = strings.Repeat("A", 22)
+	if got := g.Hash(); got != want {
 		t.Fatalf("hash is %s, want %s: clusters founded earlier would lose their id", got, want)
 	}
 }
@@ -178,7 +181,7 @@ func TestInitWantsACheckedGenesis(t *testing.T) {
 	if err != nil || p != (Parameters{IDWindowMS: 3_600_000, IDFutureMS: 120_000, DumpEvery: 1024}) {
 		t.Fatalf("params %+v, %v", p, err)
 	}
-	if v, err := FSMVersion(tx); err != nil || v != 1 {
+	if v, err := FSMVersion(tx); err != nil || v != feature.Latest {
 		t.Fatalf("fsm version %d, %v", v, err)
 	}
 }

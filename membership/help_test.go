@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
@@ -29,7 +30,10 @@ func nodeID(t testing.TB, name string) string { return keyOf(t, name).Public().P
 // founding is an unsigned genesis: voters lists the operator of each.
 func founding(t testing.TB, operators int, voters ...int) Genesis {
 	t.Helper()
-	g := Genesis{V: 1, Name: "test", CreatedAt: "2026-11-03T09:00:00.000Z", Nonce: "AAAAAAAAAAAAAAAAAAAAAA", Params: Parameters{IDWindowMS: 3_600_000, IDFutureMS: 120_000, DumpEvery: 1024}}
+	g := Genesis{
+		V: 1, Name: "test", CreatedAt: "2026-11-03T09:00:00.000Z", Nonce: Nonce(feature.Latest, make([]byte, 16)),
+		Params: Parameters{IDWindowMS: 3_600_000, IDFutureMS: 120_000, DumpEvery: 1024},
+	}
 	for i := range operators {
 		id := fmt.Sprintf("op%d", i)
 		g.Operators = append(g.Operators, Operator{ID: id, JWK: keyOf(t, id).Public().JWK()})

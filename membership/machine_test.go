@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/machine/machinetest"
 )
 
 func TestOneOperatorGrowsFromOneVoterToFour(t *testing.T) {
@@ -120,8 +122,8 @@ func TestAnOperatorCountsForTheVotersItAnswersFor(t *testing.T) {
 	}
 }
 
-func TestAChangeIsMadeWhenTheVotersChangeSoThatItHasEnough(t *testing.T) {
-	c := newCluster(t, 3, 0, 0, 1, 2) // n = 4, q = 3; op0 stands for 2
+func TestBeforeVersion5AChangeIsMadeWhenTheVotersChangeSoThatItHasEnough(t *testing.T) {
+	c := newCluster(t, 3, 0, 0, 1, 2).at(feature.ChangeQuorums - 1) // n = 4, q = 3; op0 stands for 2
 	_, v := c.invite("op0", "x", RoleVoter)
 	if v.State != PendingApproval {
 		t.Fatalf("%+v", v)
@@ -140,7 +142,7 @@ func TestAChangeIsMadeWhenTheVotersChangeSoThatItHasEnough(t *testing.T) {
 	}
 	open(c, v.Key)
 
-	two := newCluster(t, 2, 0, 1)
+	two := newCluster(t, 2, 0, 1).at(feature.ChangeQuorums - 1)
 	_, first := two.invite("op0", "first", RoleVoter)
 	_, second := two.invite("op0", "second", RoleVoter)
 	two.Must("op1", KindApprove, Approve{Change: first.Change})
@@ -151,17 +153,38 @@ func TestAChangeIsMadeWhenTheVotersChangeSoThatItHasEnough(t *testing.T) {
 	two.Refused(machine.CodeNotFound, "op0", KindApprove, Approve{Change: second.Change})
 }
 
-func TestARemovalThatWouldTakeTheLastVoterWaits(t *testing.T) {
-	c := newCluster(t, 2, 0, 1)
-	var own RemoveAnswer
-	c.decode(c.Must("op0", KindRemove, Remove{Node: nodeID(t, "node0")}), &own)
-	var other RemoveAnswer
-	c.decode(c.Must("op1", KindRemove, Remove{Node: nodeID(t, "node1")}), &other)
-	c.Must("op0", KindApprove, Approve{Change: other.Change}) // op0 alone stands for the one voter that is left
-	if voters, err := Voters(c.Tx); err != nil || !slices.Equal(voters, []string{nodeID(t, "node0")}) {
-		t.Fatalf("%v, %v", voters, err)
+func TestAChangeStillNeedsAQuorumOfTheVotersUnderWhomItWasProposed(t *testing.T) {
+	c := newCluster(t, 3, 0, 0, 1, 2) // n = 4, q = 3; op0 stands for 2
+	_, v := c.invite("op0", "x", RoleVoter)
+	var r RemoveAnswer
+	c.decode(c.Must("op0", KindRemove, Remove{Node: nodeID(t, "node3")}), &r)
+	c.Must("op1", KindApprove, Approve{Change: r.Change}) // 3 voters are left: q = 2
+	want := func(want InvitationState) {
+		t.Helper()
+		if i, err := (state{c.Tx}).invitation(v.Key); err != nil || i.State != want {
+			t.Fatalf("%+v, %v; want it %s", i, err, want)
+		}
 	}
-	c.Refused(CodeLastVoter, "op0", KindApprove, Approve{Change: own.Change})
+	want(PendingApproval)
+	c.Refused(CodeAlreadyApproved, "op0", KindApprove, Approve{Change: v.Change})
+	c.Must("op1", KindApprove, Approve{Change: v.Change})
+	want(Open)
+}
+
+func TestARemovalThatWouldTakeTheLastVoterWaits(t *testing.T) {
+	// From version 5 on, only op1 can complete the change, because it had a voter when the change was proposed.
+	for version, last := range map[uint64]string{feature.ChangeQuorums - 1: "op0", feature.Latest: "op1"} {
+		c := newCluster(t, 2, 0, 1).at(version)
+		var own RemoveAnswer
+		c.decode(c.Must("op0", KindRemove, Remove{Node: nodeID(t, "node0")}), &own)
+		var other RemoveAnswer
+		c.decode(c.Must("op1", KindRemove, Remove{Node: nodeID(t, "node1")}), &other)
+		c.Must("op0", KindApprove, Approve{Change: other.Change}) // op0 alone stands for the one voter that is left
+		if voters, err := Voters(c.Tx); err != nil || !slices.Equal(voters, []string{nodeID(t, "node0")}) {
+			t.Fatalf("%v, %v", voters, err)
+		}
+		c.Refused(CodeLastVoter, last, KindApprove, Approve{Change: own.Change})
+	}
 }
 
 func TestAnInvitationForAnotherOperatorNeedsItsApproval(t *testing.T) {
@@ -210,11 +233,14 @@ func TestAnInvitationIsTakenBack(t *testing.T) {
 	c.Refused(CodeInvitationUnknown, "op1", KindUninvite, Uninvite{Key: keyOf(t, "none").Public().X()})
 }
 
-func TestAnObserverIsItsOperatorsOwnAffair(t *testing.T) {
+func TestAnOperatorRemovesItsOwnObserverAlone(t *testing.T) {
 	c := newCluster(t, 4, 0, 1, 2, 3)
 	id := c.join("op2", "watcher", RoleObserver)
 	c.Refused(machine.CodeNotAuthorized, id, KindReady, Ready{})
-	c.Refused(machine.CodeNotAuthorized, "op0", KindRemove, Remove{Node: id})
+	var r RemoveAnswer
+	if c.decode(c.Must("op0", KindRemove, Remove{Node: id}), &r); r.Done || r.Needed != 3 {
+		t.Fatalf("%+v; want another operator to need a quorum", r)
+	}
 	c.Must("op2", KindRemove, Remove{Node: id})
 	if c.epoch() != 1 {
 		t.Fatalf("an observer moved the epoch to %d", c.epoch())
@@ -222,6 +248,13 @@ func TestAnObserverIsItsOperatorsOwnAffair(t *testing.T) {
 	if p, ok, err := Lookup(c.Tx, id); err != nil || !ok || p.Active || p.Operator != "op2" || p.Kind != machine.Node {
 		t.Fatalf("%+v, %v, %v", p, ok, err)
 	}
+}
+
+func TestBeforeVersion4AnObserverIsItsOperatorsOwnAffair(t *testing.T) {
+	c := newCluster(t, 4, 0, 1, 2, 3).at(feature.ApprovedObservers - 1)
+	id := c.join("op2", "watcher", RoleObserver)
+	c.Refused(machine.CodeNotAuthorized, "op0", KindRemove, Remove{Node: id})
+	c.Must("op2", KindRemove, Remove{Node: id})
 }
 
 func TestAJoiningNodeIsRemovedByItsOperatorOrByApprovals(t *testing.T) {
@@ -537,12 +570,12 @@ func TestANewAttestationKeyServesFromTheNextEpochOn(t *testing.T) {
 		t.Fatalf("no voter %s", id)
 		return [32]byte{}
 	}
-	first, renewed := now(1), keyOf(t, "renewed").Public()
-	addrs := []string{"/ip4/1.2.3.4/tcp/1"}
-	c.Must(id, KindAnnounce, Announce{Addrs: addrs, AttestKey: renewed.X()})
-	c.Must(id, KindAnnounce, Announce{Addrs: addrs, AttestKey: renewed.X()})
-	c.Must(id, KindAnnounce, Announce{Addrs: addrs})
-	c.Refused(CodeKeyInUse, nodeID(t, "node1"), KindAnnounce, Announce{Addrs: addrs, AttestKey: renewed.X()})
+	first, renewed := now(1), keyOf(t, "next").Public()
+	body := proven(t, machinetest.Genesis, id)
+	c.Must(id, KindAnnounce, body)
+	c.Must(id, KindAnnounce, Announce{Addrs: body.Addrs, AttestKey: renewed.X()})
+	c.Must(id, KindAnnounce, Announce{Addrs: body.Addrs})
+	c.Refused(CodeKeyInUse, nodeID(t, "node1"), KindAnnounce, proven(t, machinetest.Genesis, nodeID(t, "node1")))
 	if now(1) != first {
 		t.Error("the key of the epoch that is under way has changed")
 	}

@@ -50,7 +50,7 @@ func (c cluster) wantSeat(node, old string) (next VotersChanged) {
 
 func TestAReplacementNeedsAQuorumAndTheOwnerAndKeepsTheSeatWithIt(t *testing.T) {
 	for _, turns := range [][]string{{"op3", "op0", "op1"}, {"op0", "op1", "op2", "op3"}} {
-		c := newCluster(t, 4, 0, 1, 2, 3).at(feature.VoterReplacement)
+		c := newCluster(t, 4, 0, 1, 2, 3)
 		last := turns[len(turns)-1]
 		v := c.inviteBy(c.replacing("node3", "new"), turns[:len(turns)-1]...)
 		c.Refused(CodeInvitationPending, c.own("new"), KindJoin, c.joinBody(c.invitation("new", RoleVoter), "new"))
@@ -67,7 +67,7 @@ func TestAReplacementNeedsAQuorumAndTheOwnerAndKeepsTheSeatWithIt(t *testing.T) 
 }
 
 func TestAQuorumGivesASeatToTheOperatorThatItNames(t *testing.T) {
-	c := newCluster(t, 5, 0, 1, 2, 3).at(feature.VoterReplacement)
+	c := newCluster(t, 5, 0, 1, 2, 3)
 	b := c.replacing("node3", "new")
 	b.Operator = "op4"
 	c.inviteBy(b, "op4", "op0", "op1", "op2")
@@ -85,7 +85,7 @@ func TestAReplacementEndsWithItsVoter(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := newCluster(t, 4, 0, 1, 2, 3).at(feature.VoterReplacement)
+			c := newCluster(t, 4, 0, 1, 2, 3)
 			pending := c.inviteBy(c.replacing("node3", "pending"), "op3")
 			c.inviteBy(c.replacing("node3", "open"), "op3", "op0", "op1")
 			c.inviteBy(c.replacing("node3", "joined"), "op3", "op0", "op1")
@@ -108,13 +108,13 @@ func TestAReplacementEndsWithItsVoter(t *testing.T) {
 }
 
 func TestAVoterOfAFullClusterIsReplaced(t *testing.T) {
-	c := newCluster(t, 1, make([]int, MaxVoters)...).at(feature.VoterReplacement)
+	c := newCluster(t, 1, make([]int, MaxVoters)...)
 	c.inviteBy(c.replacing("node3", "new"), "op0")
 	c.wantSeat(c.redeem("new"), "node3")
 }
 
 func TestOnlyOneOfSeveralVotersIsReplaced(t *testing.T) {
-	c := newCluster(t, 1, 0, 0).at(feature.VoterReplacement)
+	c := newCluster(t, 1, 0, 0)
 	c.join("op0", "observer", RoleObserver)
 	c.Refused(CodeNotReplaceable, "op0", KindInvite, c.replacing("observer", "new"))
 	c.Refused(machine.CodeNotFound, "op0", KindInvite, c.replacing("stranger", "new"))

@@ -55,7 +55,7 @@ func TestARemovalMayStayUnsignedOnlyIfAQuorumHasAskedForThat(t *testing.T) {
 		"op0! op1! op0 op2!":      {false, false},
 		"op0! op1! op0 op2! op3!": {true, true},
 	} {
-		c := newCluster(t, 4, 0, 1, 2, 3).at(4)
+		c := newCluster(t, 4, 0, 1, 2, 3)
 		a := c.removeBy(strings.Fields(turns)...)
 		if a.Done != want.done || (c.epoch() == 2) != want.done || c.endsUnsigned(1) != want.unsigned || c.endsUnsigned(2) {
 			t.Errorf("%s: %+v in epoch %d, unsigned: %v", turns, a, c.epoch(), c.endsUnsigned(1))
@@ -64,14 +64,14 @@ func TestARemovalMayStayUnsignedOnlyIfAQuorumHasAskedForThat(t *testing.T) {
 }
 
 func TestAnOperatorThatOwnsAQuorumRemovesUnsignedAlone(t *testing.T) {
-	c := newCluster(t, 2, 0, 0, 0, 1).at(4)
+	c := newCluster(t, 2, 0, 0, 0, 1)
 	if a := c.removeBy("op0!"); !a.Done || !c.endsUnsigned(1) {
 		t.Errorf("%+v", a)
 	}
 }
 
 func TestARemovalThatWaitsForUnsignedApprovalsSaysWhoseAndIsNotResumed(t *testing.T) {
-	c := newCluster(t, 4, 0, 1, 2, 3).at(4)
+	c := newCluster(t, 4, 0, 1, 2, 3)
 	a := c.removeBy("op0", "op1", "op2!")
 	if !slices.Equal(a.Awaits, []string{"op0", "op1", "op3"}) {
 		t.Errorf("it awaits %v", a.Awaits)
@@ -83,7 +83,7 @@ func TestARemovalThatWaitsForUnsignedApprovalsSaysWhoseAndIsNotResumed(t *testin
 }
 
 func TestRemovingAnObserverUnsignedDoesNotConcernTheEpoch(t *testing.T) {
-	c := newCluster(t, 4, 0, 1, 2, 3).at(4)
+	c := newCluster(t, 4, 0, 1, 2, 3)
 	c.Must("op0", KindRemove, Remove{Node: c.join("op0", "observer", RoleObserver), Unsigned: true})
 	if a := c.removeBy("op1", "op2", "op3"); !a.Done || c.endsUnsigned(1) {
 		t.Errorf("%+v", a)

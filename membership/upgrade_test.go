@@ -4,7 +4,14 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
+)
+
+// Versions that later builds will support. The tests ask for them, so that the newest rules decide the request.
+const (
+	nextVersion  = feature.Latest + 1
+	laterVersion = feature.Latest + 2
 )
 
 func (c cluster) version() uint64 {
@@ -31,26 +38,26 @@ func (c cluster) speaks(node string, version uint64) {
 
 func TestAVersionHoldsOnceOperatorsApproveAndEveryVotersBuildSpeaksIt(t *testing.T) {
 	c := newCluster(t, 4, 0, 1, 2, 3)
-	for _, version := range []uint64{2, 3, 9007199254740991} {
+	for _, version := range []uint64{nextVersion, laterVersion, 9007199254740991} {
 		c.Refused(CodeVersionUnknown, "op0", KindUpgrade, Upgrade{Version: version})
 	}
-	c.speaks(nodeID(t, "node0"), 3)
-	a := c.upgrade("op0", 3)
+	c.speaks(nodeID(t, "node0"), nextVersion)
+	a := c.upgrade("op0", nextVersion)
 	if a.Done || a.Weight != 1 || a.Needed != 3 || len(a.Waiting) != 3 || len(a.Awaits) != 3 {
 		t.Fatalf("%+v", a)
 	}
-	c.speaks(nodeID(t, "node1"), 3)
-	c.speaks(nodeID(t, "node2"), 3)
+	c.speaks(nodeID(t, "node1"), nextVersion)
+	c.speaks(nodeID(t, "node2"), nextVersion)
 	c.Must("op1", KindApprove, Approve{Change: a.Change})
-	c.speaks(nodeID(t, "node3"), 4) // later than asked for will do
-	if c.version() != migratedVersion {
+	c.speaks(nodeID(t, "node3"), laterVersion) // later than asked for will do
+	if c.version() != feature.Latest {
 		t.Fatal("two operators of four voters are enough")
 	}
 	c.Must("op2", KindApprove, Approve{Change: a.Change})
-	if c.version() != 3 || !slices.Contains(c.events(0), "membership.upgraded") {
+	if c.version() != nextVersion || !slices.Contains(c.events(0), "membership.upgraded") {
 		t.Fatalf("version %d after %q", c.version(), c.events(0))
 	}
-	c.Refused(CodeVersionInForce, "op0", KindUpgrade, Upgrade{Version: 3})
+	c.Refused(CodeVersionInForce, "op0", KindUpgrade, Upgrade{Version: nextVersion})
 	c.Refused(machine.CodeNotFound, "op3", KindApprove, Approve{Change: a.Change})
 }
 
@@ -58,15 +65,15 @@ func TestTheLastBuildToComeBringsTheVersion(t *testing.T) {
 	c := newCluster(t, 1, 0, 0, 0, 0)
 	last := nodeID(t, "node3")
 	for _, name := range []string{"node0", "node1", "node2"} {
-		c.speaks(nodeID(t, name), 3)
+		c.speaks(nodeID(t, name), laterVersion)
 	}
-	if a := c.upgrade("op0", 3); a.Done || !slices.Equal(a.Waiting, []string{last}) {
+	if a := c.upgrade("op0", laterVersion); a.Done || !slices.Equal(a.Waiting, []string{last}) {
 		t.Fatalf("%+v", a)
 	}
-	c.Refused(CodeTooFewLeft, "op0", KindUpgrade, Upgrade{Version: 2, Without: []string{last, nodeID(t, "node0")}})
-	c.Refused(machine.CodeNotFound, "op0", KindUpgrade, Upgrade{Version: 2, Without: []string{nodeID(t, "stranger")}})
-	c.speaks(last, 3)
-	if c.version() != 3 {
+	c.Refused(CodeTooFewLeft, "op0", KindUpgrade, Upgrade{Version: nextVersion, Without: []string{last, nodeID(t, "node0")}})
+	c.Refused(machine.CodeNotFound, "op0", KindUpgrade, Upgrade{Version: nextVersion, Without: []string{nodeID(t, "stranger")}})
+	c.speaks(last, laterVersion)
+	if c.version() != laterVersion {
 		t.Fatalf("version %d", c.version())
 	}
 }
@@ -74,11 +81,11 @@ func TestTheLastBuildToComeBringsTheVersion(t *testing.T) {
 func TestOperatorsGoOnWithoutAVoterThatStaysSilent(t *testing.T) {
 	c := newCluster(t, 1, 0, 0, 0, 0)
 	for _, name := range []string{"node0", "node1", "node2"} {
-		c.speaks(nodeID(t, name), 2)
+		c.speaks(nodeID(t, name), nextVersion)
 	}
-	first := c.upgrade("op0", 2)
+	first := c.upgrade("op0", nextVersion)
 	c.Refused(CodeAlreadyApproved, "op0", KindApprove, Approve{Change: first.Change})
-	if a := c.upgrade("op0", 2, nodeID(t, "node3")); !a.Done || a.Replaces != first.Change || c.version() != 2 {
+	if a := c.upgrade("op0", nextVersion, nodeID(t, "node3")); !a.Done || a.Replaces != first.Change || c.version() != nextVersion {
 		t.Fatalf("%+v, version %d", a, c.version())
 	}
 	var list ChangesAnswer
@@ -87,41 +94,58 @@ func TestOperatorsGoOnWithoutAVoterThatStaysSilent(t *testing.T) {
 	}
 }
 
-func TestRemovingTheLastOldBuildBringsTheVersion(t *testing.T) {
+func TestBeforeVersion5RemovingTheLastOldBuildBringsTheVersion(t *testing.T) {
+	c := newCluster(t, 1, 0, 0, 0, 0).at(4)
+	for _, name := range []string{"node0", "node1", "node2"} {
+		c.speaks(nodeID(t, name), 5)
+	}
+	c.upgrade("op0", 5)
+	if c.Must("op0", KindRemove, Remove{Node: nodeID(t, "node3")}); c.version() != 5 {
+		t.Fatalf("version %d", c.version())
+	}
+}
+
+func TestAnUpgradeNeedsAnotherApprovalOnceTheLastOldBuildIsRemoved(t *testing.T) {
 	c := newCluster(t, 1, 0, 0, 0, 0)
 	for _, name := range []string{"node0", "node1", "node2"} {
-		c.speaks(nodeID(t, name), 2)
+		c.speaks(nodeID(t, name), nextVersion)
 	}
-	c.upgrade("op0", 2)
-	if c.Must("op0", KindRemove, Remove{Node: nodeID(t, "node3")}); c.version() != 2 {
+	a := c.upgrade("op0", nextVersion)
+	if c.Must("op0", KindRemove, Remove{Node: nodeID(t, "node3")}); c.version() != feature.Latest {
+		t.Fatalf("the removal has brought version %d", c.version())
+	}
+	if c.Must("op0", KindApprove, Approve{Change: a.Change}); c.version() != nextVersion {
 		t.Fatalf("version %d", c.version())
 	}
 }
 
 func TestAnUpgradeThatNobodyApprovesExpires(t *testing.T) {
 	c := newCluster(t, 2, 0, 1)
-	c.speaks(nodeID(t, "node0"), 2)
-	a := c.upgrade("op0", 2)
+	c.speaks(nodeID(t, "node0"), nextVersion)
+	a := c.upgrade("op0", nextVersion)
 	c.Advance(MaxExpiryMS)
 	if last := c.Events[len(c.Events)-1]; last.Type != "membership.expired" || last.Data.(ExpiredData).Change != a.Change {
 		t.Fatalf("%+v", last)
 	}
 	c.Refused(machine.CodeNotFound, "op1", KindApprove, Approve{Change: a.Change})
-	if b := c.upgrade("op1", 2); b.Weight != 1 {
+	if b := c.upgrade("op1", nextVersion); b.Weight != 1 {
 		t.Fatalf("%+v", b)
 	}
 }
 
 func TestOperatorsWhoAskedForAnUpgradeTakeItBack(t *testing.T) {
 	c := newCluster(t, 4, 0, 1, 2, 3)
-	c.Refused(machine.CodeNotFound, "op0", KindWithdraw, Withdraw{Version: 3})
-	c.speaks(nodeID(t, "node0"), 3)
-	a := c.upgrade("op0", 3)
-	c.Refused(machine.CodeNotAuthorized, "op1", KindWithdraw, Withdraw{Version: 3})
-	c.Refused(machine.CodeNotFound, "op0", KindWithdraw, Withdraw{Version: 2}) // another request
+	c.Refused(machine.CodeNotFound, "op0", KindWithdraw, Withdraw{Version: nextVersion})
+	c.speaks(nodeID(t, "node0"), nextVersion)
+	a := c.upgrade("op0", nextVersion)
+	c.Refused(machine.CodeNotAuthorized, "op1", KindWithdraw, Withdraw{Version: nextVersion})
+	c.Refused(machine.CodeNotFound, "op0", KindWithdraw, Withdraw{Version: laterVersion}) // another request
 	c.Must("op1", KindApprove, Approve{Change: a.Change})
-	var gone ExpiredData
-	c.decode(c.Must("op1", KindWithdraw, Withdraw{Version: 3}), &gone)
+	var left, gone ExpiredData
+	if c.decode(c.Must("op0", KindWithdraw, Withdraw{Version: nextVersion}), &left); !left.Remains {
+		t.Fatalf("%+v; want op1's approval to stay", left)
+	}
+	c.decode(c.Must("op1", KindWithdraw, Withdraw{Version: nextVersion}), &gone)
 	if last := c.Events[len(c.Events)-1]; last.Type != "membership.withdrawn" || last.Data != gone || gone.Change != a.Change || gone.What != "upgrade" {
 		t.Fatalf("%+v, event %+v", gone, last)
 	}
@@ -130,9 +154,18 @@ func TestOperatorsWhoAskedForAnUpgradeTakeItBack(t *testing.T) {
 		t.Fatalf("something is due at %d, %v", at, err)
 	}
 	for _, name := range []string{"node1", "node2", "node3"} {
-		c.speaks(nodeID(t, name), 3)
+		c.speaks(nodeID(t, name), nextVersion)
 	}
-	if c.version() != migratedVersion {
+	if c.version() != feature.Latest {
 		t.Fatalf("version %d came all the same", c.version())
 	}
+}
+
+func TestBeforeVersion4OneOperatorWithdrawsAnUpgradeForAll(t *testing.T) {
+	c := newCluster(t, 4, 0, 1, 2, 3).at(feature.Backers - 1)
+	c.speaks(nodeID(t, "node0"), nextVersion)
+	a := c.upgrade("op0", nextVersion)
+	c.Must("op1", KindApprove, Approve{Change: a.Change})
+	c.Must("op1", KindWithdraw, Withdraw{Version: nextVersion})
+	c.Refused(machine.CodeNotFound, "op2", KindApprove, Approve{Change: a.Change})
 }

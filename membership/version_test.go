@@ -23,7 +23,7 @@ func TestTheNonceNamesTheFirstVersion(t *testing.T) {
 }
 
 func TestVersionOneEndsWhenTheLastMemberRunsANewBuild(t *testing.T) {
-	c := newCluster(t, 2, 0, 0, 1, 1)
+	c := newCluster(t, 2, 0, 0, 1, 1).at(FSMVersion1)
 	observer := nodeID(t, "observer")
 	if err := (state{c.Tx}).saveNode(&Node{Node: observer, Operator: "op0", Role: RoleObserver}); err != nil {
 		t.Fatal(err)

@@ -14,10 +14,12 @@ import (
 
 const minute = 60_000
 
-// people is a bench under version 2 on which op0 manages kim and lee.
-func people(t *testing.T) bench {
+// people is a bench on which op0 manages kim and lee.
+func people(t *testing.T) bench { return peopleAt(t, feature.Latest) }
+
+func peopleAt(t *testing.T, version uint64) bench {
 	b := newBench(t, 2, Limits{})
-	b.Version = feature.SecondaryKeys
+	b.Version = version
 	b.register("op0", "kim", "lee")
 	return b
 }
@@ -140,8 +142,17 @@ func TestOnlyAPrincipalAndItsOperatorsPrimaryKeyInviteIt(t *testing.T) {
 	b.Refused(machine.CodeNotAuthorized, "op1", KindInvite, body)
 	b.with("op0", "laptop", func() { b.Refused(CodeOutOfScope, "op0", KindInvite, body) })
 	b.Must("op0", KindInvite, body)
-	b.Must("op0", KindRotate, b.rotation("op0", keyOf(t, "next")))
-	b.with("kim", "link", func() { b.Refused(machine.CodeRevoked, "kim", KindEnrol, Enrol{b.held("kim", "phone"), "phone"}) })
+}
+
+// From version 3 on, the rotation itself ends the link. Before, the link is checked against its issuer when it is used.
+func TestALinkDoesNotOutliveTheKeyThatIssuedIt(t *testing.T) {
+	t.Parallel()
+	for version, code := range map[uint64]string{2: machine.CodeRevoked, feature.Latest: machine.CodeNotAuthorized} {
+		b := peopleAt(t, version)
+		b.Must("op0", KindInvite, Invite{ID: "kim", HeldKey: b.held("kim", "link"), LifeMS: minute})
+		b.Must("op0", KindRotate, b.rotation("op0", keyOf(t, "next")))
+		b.with("kim", "link", func() { b.Refused(code, "kim", KindEnrol, Enrol{b.held("kim", "phone"), "phone"}) })
+	}
 }
 
 func TestInvitationsAndDelegationsExpireAndDevicesDoNot(t *testing.T) {
@@ -250,7 +261,6 @@ func TestSecondaryKeysAreBoundedByRole(t *testing.T) {
 func TestALongChainOfDevicesDoesNotOutliveTheOneThatBeganIt(t *testing.T) {
 	t.Parallel()
 	b := people(t)
-	b.Version = feature.Revocation
 	b.device("kim", "stolen")
 	last := "stolen"
 	for n := range maxGenerations + 1 {

@@ -9,10 +9,9 @@ import (
 
 const hour = 60 * minute
 
-// team is a bench under version 4 with the people kim and lee.
+// team is a bench with the people kim and lee.
 func team(t *testing.T) bench {
 	b := newBench(t, 1, Limits{})
-	b.Version = feature.Authority
 	for _, id := range []string{"kim", "lee"} {
 		b.Must("op0", KindRegister, Register{ID: id, Kind: machine.Human})
 	}

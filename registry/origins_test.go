@@ -9,14 +9,6 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/authority"
 )
 
-// current is [people] under the version that has origins, owners and scopes.
-func current(t *testing.T) bench {
-	b := newBench(t, 2, Limits{})
-	b.Version = feature.Authority
-	b.register("op0", "kim", "lee")
-	return b
-}
-
 // link has actor invite id, and enrols the named device with that invitation.
 func (b bench) link(actor, id, name string) {
 	b.t.Helper()
@@ -46,7 +38,7 @@ func (b bench) wantOrigin(name string, origin sign.Key) {
 }
 
 func TestOwnKeysInheritTheOrigin(t *testing.T) {
-	b := current(t)
+	b := people(t)
 	first := b.Key("kim")
 	registered := b.provenance(first)
 	b.device("kim", "laptop")
@@ -65,7 +57,7 @@ func TestOwnKeysInheritTheOrigin(t *testing.T) {
 }
 
 func TestAnOperatorsKeysStartANewOrigin(t *testing.T) {
-	b := current(t)
+	b := people(t)
 	b.invite("op0", "kim", "link to desk")
 	invited := b.provenance(keyOf(t, "link to desk")).InstalledAt
 	b.enrol("kim", "desk")
@@ -82,7 +74,7 @@ func TestAnOperatorsKeysStartANewOrigin(t *testing.T) {
 }
 
 func TestASpareKeyKeepsTheOperatorsOrigin(t *testing.T) {
-	b := current(t)
+	b := people(t)
 	if err := InitSpare(b.Tx, "op0", keyOf(t, "spare").Public().X()); err != nil {
 		t.Fatal(err)
 	}
@@ -91,7 +83,7 @@ func TestASpareKeyKeepsTheOperatorsOrigin(t *testing.T) {
 }
 
 func TestOlderKeysFollowTheirIssuers(t *testing.T) {
-	b := people(t)
+	b := peopleAt(t, feature.SecondaryKeys)
 	b.Must("lee", KindRotate, b.rotation("lee", keyOf(t, "lee's second")))
 	b.device("kim", "own 0")
 	b.link("op0", "kim", "given")
@@ -103,7 +95,7 @@ func TestOlderKeysFollowTheirIssuers(t *testing.T) {
 		})
 	}
 	b.invite("op0", "kim", "link to late")
-	b.Version = feature.Authority
+	b.Version = feature.Latest
 	b.enrol("kim", "late")
 	deep := fmt.Sprint("own ", maxGenerations)
 	b.with("kim", deep, func() { b.device("kim", "from deep") })

@@ -11,7 +11,7 @@ import (
 
 // owners is a bench on which op0 manages the humans ada and cyd and the agents kim and lee, and op1 the human eve.
 func owners(t *testing.T) bench {
-	b := current(t)
+	b := people(t)
 	b.Must("op0", KindRegister, b.registration("ada", machine.Human))
 	b.Must("op0", KindRegister, b.registration("cyd", machine.Human))
 	b.Must("op1", KindRegister, b.registrationBy("op1", "eve", machine.Human))

@@ -10,7 +10,7 @@ import (
 )
 
 func TestAProofMayLeaveTheClusterAndTheOperatorOpen(t *testing.T) {
-	b := current(t)
+	b := people(t)
 	request := func(cluster, operator, id string) Register {
 		body, err := NewRegister(cluster, operator, id, machine.Human, "", b.Key(id))
 		if err != nil {
@@ -42,7 +42,7 @@ func TestAProofMayLeaveTheClusterAndTheOperatorOpen(t *testing.T) {
 }
 
 func TestAPersonWithoutAKeySignsWithDevices(t *testing.T) {
-	b := current(t)
+	b := people(t)
 	b.Refused(machine.CodeMalformed, "op0", KindRegister, Register{ID: "ada", Kind: machine.Human, JWK: b.Key("ada").Public().JWK()})
 	b.Must("op0", KindRegister, Register{ID: "ada", Kind: machine.Human})
 	b.link("op0", "ada", "desk")

@@ -328,7 +328,6 @@ func TestADeliveryIsAlsoSignedForItsEndpoint(t *testing.T) {
 
 func TestAnActionWithTheSameIDDoesNotReplaceAnothersWebhook(t *testing.T) {
 	b := newBench(t)
-	b.Version = 4
 	own := add(t, b, "ann", Add{})
 	b.ID = own.ID
 	b.Refused(machine.CodeAlreadyExists, "far", KindAdd, Add{URL: hook})

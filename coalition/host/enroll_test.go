@@ -17,7 +17,6 @@ func (w *world) enrollment(id, name string, as host.Enrollment) host.Enroll {
 // mixed is a Coalition of the members p1 and p2, the business shop, the machine rig and the edge cam.
 func mixed(t *testing.T) (*world, string) {
 	w := newWorld(t)
-	w.Version = 2
 	w.found()
 	id := w.open(charter("p1"), "p1", "p2")
 	w.seat(id, "p1", "p2")

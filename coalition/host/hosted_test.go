@@ -13,7 +13,6 @@ import (
 func hostedWorld(t *testing.T) (*world, string, host.RedeemHosted) {
 	t.Parallel()
 	w := newWorld(t)
-	w.Version = 2
 	w.found()
 	id := w.open(charter("p1"), "p1", "p2")
 	w.Must(w.nodes[0], host.KindSeatKey, host.SeatKey{Coalition: id, Hash: canonHash("key")})

@@ -106,10 +106,9 @@ func TestAnOfferThatSomebodyWhoLeftKnowsIsGivenUp(t *testing.T) {
 
 func TestAnOperatorHasTheClusterMoveToAnotherAddress(t *testing.T) {
 	w := newWorld(t)
-	w.Add(machine.Operator, "ops")
-	w.Refused("not_found", "ops", host.KindRenew, host.Renew{})
+	w.Refused("not_found", "op", host.KindRenew, host.Renew{})
 	w.found()
-	w.Must("ops", host.KindRenew, host.Renew{})
+	w.Must("op", host.KindRenew, host.Renew{})
 	if card, url, err := w.read().Card(); card != nil || url != "" || err != nil {
 		t.Fatalf("%s at %q: %v", card, url, err)
 	}

@@ -14,7 +14,6 @@ func TestALatecomerJoinsARoomAndReopensOnlyTheirOwnTasks(t *testing.T) {
 	record := host.OpenRoom{
 		Coalition: id, Settings: json.RawMessage("{}"), SeatKey: canonHash("key"), Secrets: "encrypted", LateGuests: true,
 	}
-	w.Version = 4
 	w.World.Principals[w.nodes[0]] = machine.Principal{
 		ID: w.nodes[0], Kind: machine.Node, Operator: w.World.Principals[opener].Operator, Active: true,
 	}

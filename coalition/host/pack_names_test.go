@@ -19,8 +19,8 @@ func smallPack(name, version string) host.InstallPack {
 }
 
 // sharedWorld has fair 1.0.0 from op, and the operator "other", which owns no voter.
-func sharedWorld(t *testing.T) *world {
-	w := packWorld(t)
+func sharedWorld(t *testing.T, version uint64) *world {
+	w := packWorldAt(t, version)
 	w.World.Principals["other"] = machine.Principal{ID: "other", Kind: machine.Operator, Operator: "other", Active: true}
 	w.Now++
 	return w
@@ -34,8 +34,8 @@ func (w *world) hear(e machine.Event) {
 }
 
 func (w *world) upgrade() {
-	w.hear(machine.Event{Type: "membership.upgraded", Subject: strconv.Itoa(feature.Authority)})
-	w.Version = feature.Authority
+	w.hear(machine.Event{Type: "membership.upgraded", Subject: strconv.Itoa(feature.Latest)})
+	w.Version = feature.Latest
 }
 
 // wantDefault checks the version that a principal's Coalition binds, and the last that its operator's nodes offer.
@@ -61,8 +61,7 @@ func (w *world) wantDefault(creator, want string) {
 }
 
 func TestNoOperatorSwapsAPackThatAnotherReliesOn(t *testing.T) {
-	w := sharedWorld(t)
-	w.upgrade()
+	w := sharedWorld(t, feature.Latest)
 	w.Refused(machine.CodeNotAuthorized, "other", host.KindInstallPack, fairAt("2.0.0"))
 	w.wantDefault("eve", "1.0.0")
 
@@ -76,7 +75,7 @@ func TestNoOperatorSwapsAPackThatAnotherReliesOn(t *testing.T) {
 }
 
 func TestTheUpgradeGivesANameToItsFirstInstaller(t *testing.T) {
-	w := sharedWorld(t)
+	w := sharedWorld(t, feature.Authority-1)
 	w.Must("other", host.KindInstallPack, fairAt("0.1.0"))
 	w.Must("other", host.KindInstallPack, fairAt("9.0.0"))
 	w.wantDefault(opener, "9.0.0")
@@ -87,8 +86,7 @@ func TestTheUpgradeGivesANameToItsFirstInstaller(t *testing.T) {
 }
 
 func TestARetiredOperatorsNamesGoToItsSuccessorOrAreFree(t *testing.T) {
-	w := sharedWorld(t)
-	w.upgrade()
+	w := sharedWorld(t, feature.Latest)
 	w.hear(machine.Event{Data: roster.Retire{ID: "op", Successor: "other"}})
 	w.Refused(machine.CodeNotAuthorized, "op", host.KindInstallPack, fairAt("2.0.0"))
 	w.Must("other", host.KindInstallPack, fairAt("9.0.0"))
@@ -99,8 +97,7 @@ func TestARetiredOperatorsNamesGoToItsSuccessorOrAreFree(t *testing.T) {
 }
 
 func TestNoOperatorUsesUpTheRoomForPacks(t *testing.T) {
-	w := sharedWorld(t)
-	w.upgrade()
+	w := sharedWorld(t, feature.Latest)
 	w.Sound = true
 	for i := range 999 {
 		if err := machine.Save(w.Tx, "pack/filler/1.0."+strconv.Itoa(i), host.InstalledPack{Name: "filler", By: "other"}); err != nil {
@@ -112,8 +109,7 @@ func TestNoOperatorUsesUpTheRoomForPacks(t *testing.T) {
 }
 
 func TestOnlyAnOperatorWithAVoterRenewsTheHost(t *testing.T) {
-	w := sharedWorld(t)
-	w.upgrade()
+	w := sharedWorld(t, feature.Latest)
 	w.Refused(machine.CodeNotAuthorized, "other", host.KindRenew, host.Renew{})
 	w.Must("op", host.KindRenew, host.Renew{})
 }

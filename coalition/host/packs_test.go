@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -28,10 +29,12 @@ const fairPack = `{"name": "fair", "version": "1.0.0",
 "lessons": [{"name": "a.md", "title": "A", "text": "# On {{goal}}\n{{allocation}} | {{changes}} | {{policy_outcomes}} | {{members}} | {{decisions}}"},
 	{"name": "b.md", "title": "B", "text": "{{tasks}}"}]}`
 
-func packWorld(t *testing.T) *world {
+func packWorld(t *testing.T) *world { return packWorldAt(t, feature.Latest) }
+
+func packWorldAt(t *testing.T, version uint64) *world {
 	t.Parallel()
 	w := newWorld(t)
-	w.Version = 2
+	w.Version = version
 	w.found()
 	w.Must("op", host.KindInstallPack, host.InstallPack{Pack: json.RawMessage(fairPack)})
 	return w
@@ -200,7 +203,8 @@ func TestAPacksPoliciesAndStrategyTakeEffectAndItsLessonsReachThoseWhoSawTheirSo
 		t.Errorf("p3 reads %q", got)
 	}
 	w.person("p2").owner = speaker(t, secret(t, "another owner"), "owner")
-	w.Advance(host.OpenAfterEnd + 1) // the same invitations give the same tokens
+	w.person("p1").device, w.person("p2").device = "new", "new" // lessons also follow a token
+	w.Advance(host.OpenAfterEnd + 1)
 	later, _ := w.fair()
 	if same, other := w.skills(later, "p1"), w.skills(later, "p2"); !slices.Contains(same, lesson) || len(other) != 1 || w.skills(later, "p3") != nil {
 		t.Errorf("in a later Coalition the same owner reads %q, and another %q", same, other)
@@ -209,13 +213,13 @@ func TestAPacksPoliciesAndStrategyTakeEffectAndItsLessonsReachThoseWhoSawTheirSo
 
 func TestACoalitionWithoutAPackWritesTheGenericLessonFromVersion2(t *testing.T) {
 	t.Parallel()
-	for version, want := range map[uint64]int{1: 0, 2: 1} {
+	for version, want := range map[uint64]int{1: 0, 2: 1, feature.Latest: 1} {
 		w := newWorld(t)
 		w.Version = version
 		w.found()
 		id := w.open(charter("p1"), "p1")
 		w.seat(id, "p1")
-		if version == 2 {
+		if version >= feature.Enrollment {
 			w.Must(opener, host.KindEnroll, w.enrollment(id, "shop", host.Enrollment{Kind: "business", Roles: []string{"member"}}))
 			w.seat(id, "shop")
 		}

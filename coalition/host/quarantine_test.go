@@ -6,12 +6,12 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
 func (w *world) quarantine(id, who string, release bool) host.Spoken {
 	w.T.Helper()
-	w.Version = 4
 	w.Must(opener, host.KindQuarantine, host.Quarantine{Coalition: id, Participant: who, Release: release})
 	return w.signAll()
 }
@@ -84,7 +84,7 @@ func TestAQuarantinedDeciderIsAwaitedAndCanRefuseOrUndoAPlan(t *testing.T) {
 
 func TestAQuarantinedGuestOfARoomStillAnswers(t *testing.T) {
 	w, id := room(t)
-	w.makeRoom(id, 4, false)
+	w.makeRoom(id, feature.Latest, false)
 	w.quarantine(id, "p2", false)
 	w.refused(coalition.StewardBlocked, id, "p2", coalition.Observe{Source: "chat", Content: "Hello"})
 	w.must(id, "p2", coalition.Observe{Source: "document", Content: "{}"})
@@ -96,7 +96,7 @@ func TestAQuarantineNeedsTheOpenerAndItsNoticeInTheLog(t *testing.T) {
 	forged := coalition.Tool{Seat: "p2", Agent: "steward", Tool: "steward:quarantine", Status: "done", Refs: []string{}}
 	w.Version = 3
 	w.originate(id, coalition.TypeTool, forged, nil)
-	w.Version = 4
+	w.Version = feature.Latest
 	w.Refused(string(coalition.NotAuthorized), opener, host.KindOriginate,
 		host.Originate{Coalition: id, Type: coalition.TypeTool, Payload: text(forged)})
 	w.Refused(machine.CodeNotFound, "eve", host.KindQuarantine, host.Quarantine{Coalition: id, Participant: "p2"})

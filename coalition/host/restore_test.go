@@ -12,7 +12,8 @@ func TestARestoreEndsEveryCoalitionAndAllowsANewHostKey(t *testing.T) {
 	t.Parallel()
 	w, id := room(t)
 	events, err := w.Machine.React(w.Tx, w.Ctx(), machine.Event{Type: machine.RestoredEvent})
-	if err != nil || len(events) != 1 || events[0].Type != "coalition.ended" || !mustHead(w, id).Ended {
+	if err != nil || len(events) != 2 || events[0].Type != "coalition.ended" || events[1].Type != "coalition.archivable" ||
+		!mustHead(w, id).Ended {
 		t.Fatalf("events %+v, error %v; want the Coalition's end", events, err)
 	}
 	var shown host.Shown

@@ -33,7 +33,6 @@ func (w *world) noError(err error) {
 
 func TestOnlyStubsAreLeftOfAnErasedCoalitionWhetherArchivedOrNot(t *testing.T) {
 	w, hooks := packWorld(t), archive.HooksOf(host.Name)
-	w.Version = 3
 	id, _ := w.fair()
 	w.Must(opener, host.KindEnroll, w.enrollment(id, "shop", host.Enrollment{Kind: "business"}))
 	for range 256 {

@@ -14,7 +14,6 @@ import (
 func roomWorld(t *testing.T) (*world, func() host.OpenRoom) {
 	t.Parallel()
 	w := newWorld(t)
-	w.Version = 2
 	w.found()
 	w.World.Principals[w.nodes[1]] = machine.Principal{ID: w.nodes[1], Kind: machine.Node, Operator: "other", Active: true}
 	return w, func() host.OpenRoom {

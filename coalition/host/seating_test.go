@@ -6,22 +6,23 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// makeRoom opens a room under a version, and then upgrades the cluster to version 3.
+// makeRoom opens a room under a version, and then upgrades the cluster to the newest.
 func (w *world) makeRoom(id string, version uint64, standing bool) {
 	w.Version = version
 	w.World.Principals[w.nodes[0]] = machine.Principal{ID: w.nodes[0], Kind: machine.Node, Operator: w.World.Principals[opener].Operator, Active: true}
 	w.Must(w.nodes[0], host.KindOpenRoom, host.OpenRoom{Coalition: id, Settings: text(struct{}{}), SeatKey: canonHash("key"), Secrets: "sealed", Standing: standing})
-	w.Version = 3
+	w.Version = feature.Latest
 }
 
 func TestARoomWithAllJobsDoneStaysOpenUntilItsDeadline(t *testing.T) {
 	for name, c := range map[string]struct {
 		version         uint64
 		standing, stays bool
-	}{"new": {3, false, true}, "opened before the upgrade": {2, false, false}, "standing": {3, true, false}} {
+	}{"new": {feature.Latest, false, true}, "opened before the upgrade": {2, false, false}, "standing": {feature.Latest, true, false}} {
 		t.Run(name, func(t *testing.T) {
 			w, id := room(t)
 			w.makeRoom(id, c.version, c.standing)
@@ -45,7 +46,7 @@ func TestARoomWithAllJobsDoneStaysOpenUntilItsDeadline(t *testing.T) {
 
 func TestARemovedMemberHasNoTokenGetsNothingAndSendsNothing(t *testing.T) {
 	w, id := room(t)
-	w.makeRoom(id, 3, false)
+	w.makeRoom(id, feature.Latest, false)
 	before, _ := w.read().Seat(id, "p2")
 	queued := func() int {
 		queues, _ := w.read().Undelivered(id, w.nodes[0])
@@ -68,7 +69,7 @@ func TestARemovedMemberHasNoTokenGetsNothingAndSendsNothing(t *testing.T) {
 
 func TestANewCodeEndsTheOldOneAndItsUnusedTokens(t *testing.T) {
 	w, id := room(t)
-	w.makeRoom(id, 3, false)
+	w.makeRoom(id, feature.Latest, false)
 	old, next := secret(t, "old code"), secret(t, "new code")
 	w.Must(opener, host.KindAdmit, host.Admit{Coalition: id, Code: x(old), Seats: new(1)})
 	w.Must(opener, host.KindInvite, host.Invite{Coalition: id, Invitations: []host.Invited{{Participant: "planned", Key: x(secret(t, "planned"))}, {Participant: "invited", Key: x(secret(t, "invited"))}}})

@@ -7,12 +7,12 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 )
 
 func TestLessonsOutliveATokenAndDoNotFollowAReissuedSeat(t *testing.T) {
 	w := packWorld(t)
-	w.Version = 4
 	viewer := canonHash("viewer")
 	hostedRoom := func(name string) string {
 		id := w.open(fairCharter("1.0.0", "lead"), name)
@@ -39,7 +39,7 @@ func TestLessonsOutliveATokenAndDoNotFollowAReissuedSeat(t *testing.T) {
 		t.Errorf("a client of this Coalition alone gets %v: %v", all, err)
 	}
 	gets(2, viewer)
-	w.makeRoom(id, 4, false)
+	w.makeRoom(id, feature.Latest, false)
 	w.Must(w.nodes[0], host.KindReissueSeat, host.ReissueSeat{
 		Coalition: id, From: viewer, Viewer: canonHash("new"), Token: canonHash("token"),
 		Keys: "keys", Revision: 1, Vault: "vault",
@@ -59,7 +59,7 @@ func TestAPublicLessonReachesNewcomersAndCountsOnlyOpenDecisions(t *testing.T) {
 	for _, list := range []string{`["b.md"]`, `[]`, `null`} {
 		w.Refused(pack.CodeInvalid, "op", host.KindInstallPack, publishing(list))
 	}
-	w.Version = 4
+	w.Version = feature.Latest
 	w.Refused(pack.CodeInvalid, "op", host.KindInstallPack, publishing(`["a.md"]`)) // it quotes the goal
 	w.Refused(pack.CodeInvalid, "op", host.KindInstallPack, publishing(`["c.md"]`))
 	w.Must("op", host.KindInstallPack, publishing(`["b.md"]`))

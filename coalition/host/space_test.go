@@ -7,9 +7,10 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/base/feature"
 )
 
-// limitedRoom is a room of p1's that was opened under a version, in a cluster at version 3.
+// limitedRoom is a room of p1's that was opened under a version, in a cluster at the newest.
 func limitedRoom(t *testing.T, version uint64) (*world, string) {
 	t.Parallel()
 	w := newWorld(t)
@@ -17,7 +18,7 @@ func limitedRoom(t *testing.T, version uint64) (*world, string) {
 	w.found()
 	id := w.open(charter("p1"), "p1", "p2", "p3")
 	w.Must(w.nodes[0], host.KindOpenRoom, host.OpenRoom{Coalition: id, Settings: json.RawMessage(`{"seats":[{"participant":"p1"}]}`), SeatKey: canonHash("key"), Secrets: "encrypted"})
-	w.Version = 3
+	w.Version = feature.Latest
 	for _, name := range []string{"p1", "p2", "p3"} {
 		w.Must(w.nodes[0], host.KindRedeem, w.redeem(w.person(name), secret(t, "invitation of "+name)))
 		w.must(id, name, member)
@@ -52,7 +53,7 @@ func (w *world) fill(id string, bytes, borrowed int) {
 }
 
 func TestAGuestUsesUpOnlyItsOwnShareAndThePool(t *testing.T) {
-	w, id := limitedRoom(t, 3)
+	w, id := limitedRoom(t, feature.Latest)
 	if n := w.flood(id, "p2", filler("document", 120_000)); n != 8 {
 		t.Errorf("%d large messages fit in what one seat may borrow", n)
 	}
@@ -69,7 +70,7 @@ func TestAGuestUsesUpOnlyItsOwnShareAndThePool(t *testing.T) {
 }
 
 func TestAFullRoomStillDecidesRemovesLeavesAndEnds(t *testing.T) {
-	w, id := limitedRoom(t, 3)
+	w, id := limitedRoom(t, feature.Latest)
 	removal := coalition.Observe{Source: "document", Content: `{"release":1,"status":"removed","to":"p3"}`}
 	w.fill(id, 28<<20, 0)
 	w.refused(coalition.BudgetExhausted, id, "p1", filler("document", 1))

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/coalition/steward"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
@@ -242,6 +243,8 @@ func TestExtIsForCoalitionsWithAPack(t *testing.T) {
 	w.Refused("schema_invalid", opener, host.KindOriginate, host.Originate{Coalition: id, Type: coalition.TypeNeed, Payload: canon.MustMarshal(about)})
 	packed := charter("p1")
 	packed["pack"] = map[string]any{"name": "fair", "version": "1.0.0"}
+	w.Refused("not_authorized", opener, host.KindCreate, host.Create{Charter: canon.MustMarshal(packed)}) // not installed
+	w.Version = feature.Packs - 1
 	w.Refused("pack_violation", opener, host.KindCreate, host.Create{Charter: canon.MustMarshal(packed)})
 }
 

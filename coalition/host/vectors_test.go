@@ -21,7 +21,7 @@ import (
 )
 
 func TestVectorsLifecycle(t *testing.T) {
-	if runCases(t, feature.LateAnswers, vectors.LoadIn(t, "../lifecycle/testdata", "lifecycle")) == 0 {
+	if runCases(t, feature.Latest, vectors.LoadIn(t, "../lifecycle/testdata", "lifecycle")) == 0 {
 		t.Error("no case ran")
 	}
 }
@@ -29,21 +29,22 @@ func TestVectorsLifecycle(t *testing.T) {
 // A case with two faults shows their order only if the later one, alone, is refused too.
 func TestEachInjectedFaultIsRefusedByItself(t *testing.T) {
 	for _, fault := range append([]string{"stage_mismatch", "not_a_decider", "scope_violation", "deadline_exceeded", "stale_subject"}, spoiled...) {
-		expectFirst(t, feature.LateAnswers, "decide", fault)
+		expectFirst(t, feature.Latest, "decide", fault)
 	}
 	for _, fault := range []string{"not_authorized", "scope_violation", "deadline_exceeded"} {
-		expectFirst(t, feature.LateAnswers, "answer", fault)
+		expectFirst(t, feature.Latest, "answer", fault)
 	}
 }
 
 func TestAPackJudgesBeforeTheSteward(t *testing.T) {
-	expectFirst(t, feature.LateAnswers, "observe", "pack_violation", "steward_blocked")
+	expectFirst(t, feature.Latest, "observe", "pack_violation", "steward_blocked")
 }
 
 func TestLatenessComesBeforeScopeOnlyForAnswersFromVersion5(t *testing.T) {
+	expectFirst(t, feature.Latest, "answer", "deadline_exceeded", "scope_violation")
 	expectFirst(t, feature.LateAnswers, "answer", "deadline_exceeded", "scope_violation")
 	expectFirst(t, feature.LateAnswers-1, "answer", "scope_violation", "deadline_exceeded")
-	expectFirst(t, feature.LateAnswers, "decide", "scope_violation", "deadline_exceeded")
+	expectFirst(t, feature.Latest, "decide", "scope_violation", "deadline_exceeded")
 }
 
 // expectFirst checks that a message with these faults is refused for the first.

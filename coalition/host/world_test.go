@@ -40,6 +40,7 @@ type person struct {
 	agent    coalition.Key
 	owner    coalition.Key
 	token    string
+	device   string // another one gives the same invitation another token
 	events   int
 }
 
@@ -247,7 +248,7 @@ func (w *world) memberCard(p *person) json.RawMessage {
 
 // redeem makes the body by which a person uses the key of an invitation or a code.
 func (w *world) redeem(p *person, key sign.Key) host.Redeem {
-	p.token = canonHash("token of " + p.id + x(key))
+	p.token = canonHash("token of " + p.id + x(key) + p.device)
 	b := host.Redeem{Invitation: x(key), Token: p.token, CardURL: p.card, Card: w.memberCard(p)}
 	payload, err := host.RedeemPayload(machinetest.Genesis, b.Token, b.CardURL, b.Card)
 	if err != nil {

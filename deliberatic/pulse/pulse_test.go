@@ -13,6 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/cloudevent"
 	"github.com/deliberd/deliberd/internal/testkit/vectors"
 	"github.com/deliberd/deliberd/machine"
@@ -67,7 +68,7 @@ type rig struct {
 // play plays a round of three agents: ann says yes, bob no, with evidence of these
 // values, and all are content with the strongest.
 func play(t *testing.T, task string, yes, no float64) rig {
-	return playAt(t, 1, obj{"task": json.RawMessage(task)}, yes, no)
+	return playAt(t, feature.Latest, obj{"task": json.RawMessage(task)}, yes, no)
 }
 
 func playAt(t *testing.T, version uint64, open obj, yes, no float64) rig {
@@ -167,7 +168,11 @@ func same(t *testing.T, got, want any) {
 
 func TestEveryEventOfARoundNamesItsWorkspace(t *testing.T) {
 	t.Parallel()
-	for want, r := range map[any]rig{"ws_billing": playAt(t, 2, obj{"workspace": "ws_billing"}, 0.9, 0.3), "default": playAt(t, 2, obj{}, 0.9, 0.3), nil: playAt(t, 1, obj{}, 0.9, 0.3)} {
+	for want, r := range map[any]rig{
+		"ws_billing": playAt(t, feature.Latest, obj{"workspace": "ws_billing"}, 0.9, 0.3),
+		"default":    playAt(t, feature.Latest, obj{}, 0.9, 0.3),
+		nil:          playAt(t, 1, obj{}, 0.9, 0.3),
+	} {
 		events := r.told()
 		if len(events) < len(phases) {
 			t.Errorf("%v: %d events", want, len(events))

@@ -18,6 +18,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/eventdata"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -124,7 +125,7 @@ type Bench struct {
 	Now     machine.Stamp
 	Seq     uint64
 	Epoch   uint64
-	Version uint64          // of the state machine; 0: 1
+	Version uint64          // of the state machine; New selects the newest
 	Share   int             // microseconds that an entry may spend on what is due; 0: no end
 	Work    *machine.Work   // left to the actions; nil: no end
 	Events  []machine.Event // all events so far
@@ -134,14 +135,19 @@ type Bench struct {
 	swept   map[string]int // how often faults tried a method
 }
 
-// New makes a bench at stamp 1,000,000 with an empty world.
+// New makes a bench at stamp 1,000,000 with an empty world. It runs the newest version of the state machine;
+// a test of an older rule sets [Bench.Version].
 func New(t testing.TB, m machine.Machine) *Bench {
-	return &Bench{T: t, Machine: m, Tx: Mem{}, Now: 1_000_000, Epoch: 1, keys: map[string]sign.Key{}, swept: map[string]int{}, World: &World{
+	world := &World{
 		Principals:  map[string]machine.Principal{},
 		Grants:      map[string]map[string]machine.Grant{},
 		Committees:  map[uint64]machine.Committee{},
 		Checkpoints: map[uint64]machine.Checkpoint{},
-	}}
+	}
+	return &Bench{
+		T: t, Machine: m, Tx: Mem{}, World: world, Now: 1_000_000, Epoch: 1, Version: feature.Latest,
+		keys: map[string]sign.Key{}, swept: map[string]int{},
+	}
 }
 
 // Add registers a principal of a kind under operator "op".
@@ -161,7 +167,7 @@ func (b *Bench) Grant(id, domain, authority, trust string) {
 
 // Ctx is the context of the next entry.
 func (b *Bench) Ctx() machine.Ctx {
-	return machine.Ctx{Genesis: Genesis, Epoch: b.Epoch, Seq: b.Seq + 1, Now: b.Now, Version: max(b.Version, 1), World: b.World, Work: b.Work}
+	return machine.Ctx{Genesis: Genesis, Epoch: b.Epoch, Seq: b.Seq + 1, Now: b.Now, Version: b.Version, World: b.World, Work: b.Work}
 }
 
 // Key is a principal's signing key, made from its id.

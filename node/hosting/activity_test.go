@@ -32,7 +32,6 @@ func newWatchedRoom(t *testing.T) *watchedRoom {
 	t.Parallel()
 	l, _, members := mailable(t)
 	r := &watchedRoom{T: t, lab: l, node: l.nodes[0], id: members[0].Coalition(), members: members}
-	l.bench.Version = 2
 	for _, m := range members {
 		_, err := m.AcceptCharter(t.Context())
 		r.ok(err)

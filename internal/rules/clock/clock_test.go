@@ -3,7 +3,6 @@ package clock_test
 import (
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
@@ -12,7 +11,6 @@ import (
 func TestAQuorumOfVotersAgreesOnATimeThatNoSingleOneChooses(t *testing.T) {
 	for _, liar := range []machine.Stamp{1, 999_999} {
 		b := machinetest.New(t, clock.New())
-		b.Version, b.Now = feature.ClockReports, 1_000_000
 		b.Add(machine.Node, "a", "b", "c", "d", "observer")
 		b.World.Committees[b.Epoch] = machine.Committee{Epoch: b.Epoch, Members: []machine.Member{{Node: "a"}, {Node: "b"}, {Node: "c"}, {Node: "d"}}}
 		report := func(node string, at machine.Stamp) machine.Stamp {

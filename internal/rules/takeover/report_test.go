@@ -3,6 +3,7 @@ package takeover_test
 import (
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
@@ -32,7 +33,6 @@ func report(r takeover.Result) takeover.ReportBody {
 
 func TestOnlyTheProposerReportsACallAndCannotRetractAResult(t *testing.T) {
 	b := newBench(t)
-	b.Version = 3
 	b.open("gate", "acp.submitted", "tool_call")
 	b.Refused(machine.CodeNotFound, "other", takeover.KindReport, report(takeover.Ran))
 	b.open("other", "deliberatic.opened", "tool_call") // under the same id
@@ -49,14 +49,17 @@ func TestOnlyTheProposerReportsACallAndCannotRetractAResult(t *testing.T) {
 	}
 }
 
-func TestOnlyToolCallsOfVersion3HaveARecordAndItIsArchivedWithTheDecision(t *testing.T) {
+func TestOnlyToolCallsFromVersion3OnHaveARecordAndItIsArchivedWithTheDecision(t *testing.T) {
 	b := newBench(t)
+	b.Version = feature.CallReports - 1
 	b.open("gate", "acp.submitted", "tool_call")
-	b.Version = 3
-	if b.open("gate", "acp.submitted", "other"); len(b.Tx) != 0 {
+	b.Version = feature.Latest
+	b.open("gate", "acp.submitted", "other")
+	if b.end(1, "acp.decided", true); len(b.Tx) != 0 {
 		t.Fatalf("keys: %q", b.Tx)
 	}
 	b.open("gate", "acp.submitted", "tool_call")
+	b.end(1, "acp.decided", true)
 	b.Must("gate", takeover.KindReport, report(takeover.Ran))
 	keys, err := archive.HooksOf(takeover.Name).Notes(b.Tx, archive.Subject{Kind: "acp", ID: id(1)})
 	for _, key := range keys {

@@ -5,17 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/machine"
 )
-
-func choosingBench(t *testing.T) bench {
-	b := standingBench(t)
-	b.Version = 4
-	return b
-}
 
 func allowing(n int, scopes ...string) takeover.AllowBody {
 	return takeover.AllowBody{StandingBody: takeover.StandingBody{Gate: "gate", Subject: id(n)}, Scopes: commands(scopes...), ForMS: hour}
@@ -28,14 +23,24 @@ func (b bench) offer(n int, command string) {
 	b.proposeCall(n, "acp.submitted", id(n))
 }
 
-// approve ends a decision with signed answers, as from version 4.
+// approve ends a decision with signed answers.
 func (b bench) approve(n int, by ...string) {
 	b.T.Helper()
-	record := machine.Approval{Approved: true, Needed: 1, By: by}
+	b.end(n, "acp.decided", true, by...)
+}
+
+// end lets the machine hear the event that ends a decision.
+func (b bench) end(n int, event string, approved bool, by ...string) {
+	b.T.Helper()
+	record, outcome := machine.Approval{Approved: approved, Needed: 1, By: by}, "rejected"
+	if approved {
+		outcome = "approved"
+	}
 	for _, who := range by {
 		record.Approvers = append(record.Approvers, machine.Approver{ID: who, Origin: b.origin(who)})
 	}
-	if err := b.Hear(machine.Event{Type: "acp.decided", Subject: id(n), Data: map[string]any{"approval": record}}); err != nil {
+	data := map[string]any{"outcome": outcome, "approval": record}
+	if err := b.Hear(machine.Event{Type: event, Subject: id(n), Data: data}); err != nil {
 		b.T.Fatal(err)
 	}
 }
@@ -46,7 +51,7 @@ func (b bench) origin(who string) string {
 }
 
 func TestOnlyWhatAllApproversHaveSignedStands(t *testing.T) {
-	b := choosingBench(t)
+	b := standingBench(t)
 	b.offer(1, "git push")
 	b.Refused(machine.CodeMalformed, "ada", takeover.KindAllow, allowing(1, "git …"))
 	b.Refused(machine.CodeMalformed, "ada", takeover.KindAllow, allowing(1, "git push a", "make"))
@@ -64,7 +69,7 @@ func TestOnlyWhatAllApproversHaveSignedStands(t *testing.T) {
 }
 
 func TestChoicesWithNothingInCommonGiveNoStandingApproval(t *testing.T) {
-	b := choosingBench(t)
+	b := standingBench(t)
 	b.offer(1, "make")
 	b.Must("ada", takeover.KindAllow, allowing(1, "make a"))
 	b.Must("ben", takeover.KindAllow, allowing(1, "make b"))
@@ -73,7 +78,7 @@ func TestChoicesWithNothingInCommonGiveNoStandingApproval(t *testing.T) {
 }
 
 func TestTheChoiceOfSomebodyWhoseYesDidNotCountNarrowsNothing(t *testing.T) {
-	b := choosingBench(t)
+	b := standingBench(t)
 	b.offer(1, "make")
 	b.Must("ada", takeover.KindAllow, allowing(1, "make …"))
 	b.Must("ben", takeover.KindAllow, allowing(1, "make b"))
@@ -84,12 +89,12 @@ func TestTheChoiceOfSomebodyWhoseYesDidNotCountNarrowsNothing(t *testing.T) {
 
 func TestAnOfferHasPartsAndCanBeNarrowedOnlyFromVersion4(t *testing.T) {
 	b := standingBench(t)
-	for n := 3; n <= 4; n++ {
+	for n := 3; n <= feature.Latest; n++ {
 		b.Version = uint64(n)
 		b.offer(n, "make")
 		var offer takeover.StandingList
 		err := b.Query(takeover.QueryStanding, "ada", takeover.StandingParams{Gate: "gate", Subject: id(n)}, &offer)
-		if err != nil || (offer.Standing[0].Parts != nil) != (n == 4) {
+		if err != nil || (offer.Standing[0].Parts != nil) != (n >= 4) {
 			t.Errorf("version %d: %+v", n, offer)
 		}
 		if n == 3 {
@@ -99,7 +104,7 @@ func TestAnOfferHasPartsAndCanBeNarrowedOnlyFromVersion4(t *testing.T) {
 }
 
 func TestAtTheLimitOffersMakeRoomFirstAndThenTheApprovalThatWasUsefulLongestAgo(t *testing.T) {
-	b := choosingBench(t)
+	b := standingBench(t)
 	give := func(n int, command string) {
 		b.offer(n, command)
 		b.Must("ada", takeover.KindAllow, allowing(n, command+" …"))
@@ -128,7 +133,7 @@ func TestAtTheLimitOffersMakeRoomFirstAndThenTheApprovalThatWasUsefulLongestAgo(
 }
 
 func TestAChoiceIsStoredApartFromItsOfferAndLeavesWithIt(t *testing.T) {
-	b := choosingBench(t)
+	b := standingBench(t)
 	b.Advance(hour)
 	stored := func(word string) (keys []string) {
 		for key, value := range b.Tx {

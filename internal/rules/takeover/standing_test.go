@@ -20,7 +20,6 @@ const hour = 3600_000
 
 func standingBench(t *testing.T) bench {
 	b := newBench(t)
-	b.Version = 3
 	b.Add(machine.Human, "ada", "ben")
 	return b
 }
@@ -72,9 +71,7 @@ func (b bench) decide(n int, command, event string, approved bool, lasts map[str
 	for who, ms := range lasts {
 		b.Must(who, takeover.KindAllow, takeover.AllowBody{StandingBody: takeover.StandingBody{Gate: "gate", Subject: id(n)}, Scopes: commands(command + " …"), ForMS: ms})
 	}
-	if err := b.Hear(machine.Event{Type: event, Subject: id(n), Data: map[string]any{"approval": machine.Approval{Approved: approved, Needed: 1, By: by}}}); err != nil {
-		b.T.Fatal(err)
-	}
+	b.end(n, event, approved, by...)
 }
 
 func TestAStandingApprovalLastsAsLongAsItsShortestAnswerAlsoWhenTimeIsSetBack(t *testing.T) {
@@ -117,6 +114,7 @@ func TestAnOfferWhoseDecisionHasTheNameOfAnotherOfferLeavesNothingDue(t *testing
 	b.Advance(1)
 	b.use(2, "shell", "b")
 	b.proposeCall(2, "acp.submitted", id(1))
+	b.end(1, "acp.decided", false)
 	b.Advance(hour)
 	if _, due, _ := b.Machine.Next(b.Tx); due || len(b.Tx) != 1 {
 		t.Errorf("only the report may stay: %q", b.Tx)

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
@@ -21,7 +20,6 @@ type bench struct{ *machinetest.Bench }
 func newBench(t *testing.T) bench {
 	t.Parallel()
 	b := machinetest.New(t, takeover.New())
-	b.Version = feature.Takeover
 	b.Add(machine.Agent, "gate", "other")
 	return bench{b}
 }
@@ -121,6 +119,8 @@ func TestAHoldEndsWithTheTimeoutAndLeavesNothing(t *testing.T) {
 	if h := b.hold("gate", 5); h.Call != id(4) {
 		t.Errorf("the end of the first call has removed the second: %+v", h)
 	}
+	b.end(2, "acp.decided", false)
+	b.end(4, "acp.decided", false)
 	if b.Advance(timeout); len(b.Tx) != 0 {
 		t.Errorf("keys remain: %q", b.Tx)
 	}

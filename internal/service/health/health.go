@@ -20,6 +20,7 @@ const (
 	CodeRaftLost    = "raft_lost"
 	CodeLinkBroken  = "link_broken"
 	CodeLinkRelayed = "link_relayed"
+	CodeUpgradeDue  = "upgrade_due"
 
 	CodeCertificateChanged  = "certificate_changed"
 	CodeCertificateExpiring = "certificate_expiring"

@@ -37,6 +37,10 @@ func (mon *Monitor) Status(context.Context) (api.Status, error) {
 	st.Unready, st.MayFail = unready(st.Problems), new(mon.MayFail(st.Problems))
 	st.Ready, st.Unconfirmed = st.Unready == "", mon.core.Members().Unconfirmed()
 	st.Warnings, st.BrokenLinks = mon.Warnings(), mon.links.Load().Faults()
+	if st.Ready { // otherwise its problems come first
+		due, _ := UnlessStalled(mon, mon.upgradeWarnings)
+		st.Warnings = append(st.Warnings, due...)
+	}
 	if mon.parts.Repair.DamageStatus() != "" { // the problems explain the error
 		return st, nil
 	}

@@ -1,7 +1,7 @@
 package policy
 
-// A team has one policy, and its laptops are upgraded one by one. Release 0.5.0 refuses the keys that it does not
-// know, so a policy can give each side its own lines, with marks that are comments to that release.
+// The team policies that release 0.6.0 has stored have lines for two kinds of laptop, with marks that are comments to
+// release 0.5.0. Without this reader, their key git would silently become a comment.
 
 import (
 	"cmp"
@@ -19,7 +19,7 @@ var (
 	earlierMark = lazyregexp.New(` #only-0\.5\.0\s*$`)
 )
 
-// standIns are the marked lines in the rules of a team's starting policy. Stored policies have them, so they are frozen.
+// standIns are the marked lines in the rules of those policies.
 var standIns = []string{`
   - {name: own change, tools: [shell, edit], when: has(args.change), then: deny} #only-0.5.0
 `, `
@@ -33,7 +33,7 @@ var standIns = []string{`
 `}
 
 var errMarks = errors.New("the marks #after-0.5.0 and #only-0.5.0 may only add `git`, or stand in rules exactly as in " +
-	"a team's starting policy; write other lines without a mark")
+	"the team policy of release 0.6.0; write other lines without a mark")
 
 // decodeMarked refuses marks that do more than add the key git and replace the [standIns]. Whoever approves a policy
 // may take a mark for a comment, so it must not hide a rule or switch one off.

@@ -5,8 +5,6 @@ package policycheck
 import (
 	"fmt"
 
-	"gopkg.in/yaml.v3"
-
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
@@ -57,12 +55,6 @@ func Check(r authority.Record) (out Report) {
 		}
 	}
 	return out
-}
-
-// BlocksOlderHooks reports whether release 0.5.0 finds the key git in a record's policy, and so refuses it.
-func BlocksOlderHooks(r authority.Record) bool {
-	var p struct{ Git any }
-	return yaml.Unmarshal([]byte(r.Policy), &p) == nil && p.Git != nil
 }
 
 // stricterProof warns where a proof demands more than a record's rule, because a round ends once the rule is met.

@@ -217,14 +217,3 @@ func TestAChangeWarnsOfWhatWouldFailLater(t *testing.T) {
 		}
 	}
 }
-
-func TestAChangeWarnsOnceThatAPolicyBlocksOlderHooks(t *testing.T) {
-	next := authority.Record{Domain: "acme", Policy: allowsAll + "git: {}\n"}
-	marked := allowsAll + "#after-0.5.0 git: {}\n"
-	for before, want := range map[string]bool{allowsAll: true, marked: true, next.Policy: false} {
-		got := strings.Join(warnings(authority.Record{Policy: before}, next), "\n")
-		if strings.Contains(got, "upgrade every laptop") != want {
-			t.Errorf("after %q: %q", before, got)
-		}
-	}
-}

@@ -61,9 +61,6 @@ func warnings(before, r authority.Record) (out []string) {
 	if len(repinned) > 0 {
 		out = append(out, "the pins of "+strings.Join(repinned, ", ")+" are new: ask each of them whether it is the key that they made")
 	}
-	if before.Policy != "" && policycheck.BlocksOlderHooks(r) && !policycheck.BlocksOlderHooks(before) {
-		out = append(out, "the policy now has `git`, under which a hook of deliberd 0.5.0 blocks all calls: upgrade every laptop first")
-	}
 	return append(out, policycheck.Check(r).Lines()...)
 }
 

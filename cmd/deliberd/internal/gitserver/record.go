@@ -1,7 +1,7 @@
 package gitserver
 
-// The server keeps each approval that it has taken in a directory, named as the script of release 0.5.0 names it. For a
-// round that names no server, that directory is also what prevents a second use.
+// The server keeps each approval that it has taken in a directory, named by git's hash of its id. For a round that
+// names no server, that directory is also what prevents a second use, so the name must not change.
 
 import (
 	"cmp"

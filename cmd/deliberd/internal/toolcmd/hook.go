@@ -109,7 +109,6 @@ type HookSetup struct {
 	Written  bool                  `json:"written"`                  // false: the policy was there
 	Hold     string                `json:"hold,omitempty"`           // the starting policy that the file is
 	Earlier  string                `json:"earlier_policy,omitempty"` // where the replaced file is now
-	Offer    string                `json:"offer,omitempty"`          // how to get a newer starting policy
 	Audit    string                `json:"audit"`
 	Trusted  []string              `json:"trusted_approvers,omitempty"`
 	Console  clustercmd.SignInLink `json:"console"`
@@ -240,7 +239,7 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 			return err
 		}
 	}
-	out.Written, out.Hold, out.Offer = change != keepPolicy, s.o.hold, upgradeOffer(p)
+	out.Written, out.Hold = change != keepPolicy, s.o.hold
 	if err := s.checkApprovers(cmd, s.o, p); err != nil {
 		s.Warn(cli.Describe(err).Message)
 	}
@@ -264,9 +263,6 @@ func (s *setup) printHookSetup(w io.Writer, agent clientconfig.Client, out HookS
 		fmt.Fprintf(w, "\n%s\n%s\n", riskyLimit, replayHint)
 	} else if out.Written {
 		fmt.Fprintf(w, "\nWith --hold risky, fewer calls wait.\n%s\n", replayHint)
-	}
-	if out.Offer != "" {
-		fmt.Fprintf(w, "\n%s\n", out.Offer)
 	}
 	if out.Notes != nil {
 		fmt.Fprintf(w, "\n%s\n", strings.Join(out.Notes, "\n"))

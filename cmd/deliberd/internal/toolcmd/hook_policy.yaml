@@ -8,7 +8,7 @@ timeout: 10m # after you raise it, run `deliberd hook install` again
 takeover: true # a retry continues the decision of the earlier attempt
 SECRETS
 protect: [gate] # denies deliberd's own files and the hook's settings; you can add paths, such as ~/.ssh
-git: # asks git what a call will change; with this key, a hook of deliberd 0.5.0 blocks all calls
+git: # asks git what a call will change
   shared: [] # shared branches besides the remote's default branch, such as [develop, release/*]
 rules:
   - name: trying the policy

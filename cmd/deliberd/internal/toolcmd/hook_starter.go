@@ -2,7 +2,6 @@ package toolcmd
 
 import (
 	"context"
-	"crypto/sha256"
 	_ "embed" // the starting policies
 	"errors"
 	"fmt"
@@ -53,31 +52,15 @@ func startingPolicy(hold string) (string, error) {
 	return strings.Replace(text, "SECRETS\n", starterSecrets, 1), nil
 }
 
-// sharedRule gives what moves a shared ref to the domain that is filled in. A hook of 0.5.0 goes by the words instead,
-// and would pass on a model's argument `change`, which approvers take for git's answer.
-// Package policy accepts the marked lines only as they are here.
-const sharedRule = `  - {name: own change, tools: [shell, edit], when: has(args.change), then: deny} #only-0.5.0
-  - name: pushes
+// sharedRule gives what moves a shared ref to the domain that is filled in.
+const sharedRule = `  - name: pushes
     reason: this can move a shared branch or a tag
-    #after-0.5.0 tools: ["*"]
-    #after-0.5.0 does: [shared]
-    tools: [shell] #only-0.5.0
-    commands: [git push, git send-pack, git http-push, git subtree push, git svn dcommit, git p4 submit, #only-0.5.0
-      gh pr merge, gh pr update-branch, gh repo sync, glab mr merge, glab mr accept, glab mr rebase] #only-0.5.0
+    tools: ["*"]
+    does: [shared]
     standing: false
-    agora: &colleague {domain: %s}
-  - {name: forge API, tools: [shell], commands: [gh api, glab api], does: [publish], agora: *colleague} #only-0.5.0
+    agora: {domain: %s}
 
 `
-
-// The key git, in a laptop's own policy and in a team's.
-const (
-	ownGit  = "git: # asks git what a call will change; with this key, a hook of deliberd 0.5.0 blocks all calls\n"
-	teamGit = `# Lines that begin with "#after-0.5.0" are in force, except on a laptop with deliberd 0.5.0.
-# Only such a laptop reads the lines that end with "#only-0.5.0".
-#after-0.5.0 git: # asks git what a call will change
-#after-0.5.0 `
-)
 
 // TeamPolicy is the starting policy risky for a team. The rule of the domain push decides on shared refs,
 // and that of agents on all else that the policy holds.
@@ -89,24 +72,24 @@ func TeamPolicy(agents, push string) string {
 		"acp: *person", "agora: *owner",
 		"It is read at each call.", "Laptops fetch each version.",
 		"run `deliberd hook install` again", "everybody runs `deliberd hook install` again",
-		ownGit, teamGit,
 		ownersRule, fmt.Sprintf(sharedRule, push)+ownersRule,
 	).Replace(text)
 }
 
-// holdIn names the starting policy that a file is, perhaps as an earlier release wrote it. It is "" for any other file.
-func holdIn(path string) (hold string, outdated bool) {
+// holdIn names the starting policy that a file is. It is "" for any other file.
+func holdIn(path string) string {
 	file, err := input.Read(path, policy.MaxBytes)
 	if err != nil {
-		return "", false
+		return ""
 	}
-	released := releasedPolicies[fmt.Sprintf("%x", sha256.Sum256(file.Text))]
+	// The files that release 0.6.0 has written differ only in this comment.
+	stored := strings.Replace(string(file.Text), "; with this key, a hook of deliberd 0.5.0 blocks all calls", "", 1)
 	for _, hold := range []string{holdRisky, holdAll} {
-		if text, _ := startingPolicy(hold); string(file.Text) == text || hold == released {
-			return hold, hold == released
+		if text, _ := startingPolicy(hold); stored == text {
+			return hold
 		}
 	}
-	return "", false
+	return ""
 }
 
 // holdFlag declares --hold.
@@ -169,15 +152,12 @@ func (s *setup) planPolicy(cmd *cobra.Command) (change policyChange, err error) 
 	if _, err := startingPolicy(s.o.hold); given && err != nil {
 		return keepPolicy, err
 	}
-	switch now, outdated := holdIn(s.o.Policy); {
+	switch now := holdIn(s.o.Policy); {
 	case !cli.Exists(s.o.Policy):
 		if change = createPolicy; !given {
 			s.o.hold, err = s.askHold(ctx)
 		}
-	case !given && outdated && s.Attended():
-		s.o.hold = now
-		return s.askToUpgrade(ctx)
-	case !given || now == s.o.hold && !outdated:
+	case !given || now == s.o.hold:
 		s.o.hold = now
 		return keepPolicy, nil
 	case now == "":

@@ -89,7 +89,7 @@ func (r *runner) support(ctx context.Context, v deliberatic.View, p deliberatic.
 
 // leave tells a round that this agent will not answer, so that no phase waits for it, and adds
 // that action to the report. A command that declines to argue further is asked again when the
-// round changes. A round under state-machine version 1 refuses the action, and waits.
+// round changes.
 func (r *runner) leave(ctx context.Context, ask client.Ask, report Report) Report {
 	switch ask.Kind {
 	case string(deliberatic.KindPosition), string(deliberatic.KindConfirm):

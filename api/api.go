@@ -245,9 +245,9 @@ type Status struct {
 	// BrokenLinks are the pairs of running members without a direct connection, of which at least one is a voter.
 	BrokenLinks []Link `json:"broken_links,omitempty"`
 	// MayFail is how many more voters may fail now, in the worst case, while a quorum still responds, signs, has
-	// free space and reaches each other. It is negative without a quorum, and nil from older nodes.
+	// free space and reaches each other. It is negative without a quorum.
 	MayFail *int `json:"may_fail,omitempty"`
-	// Unconfirmed are the voters that count as their inviters', by id; from state-machine version 4.
+	// Unconfirmed are the voters that count as their inviters', by id.
 	Unconfirmed []UnconfirmedVoter `json:"unconfirmed,omitempty"`
 }
 

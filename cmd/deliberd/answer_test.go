@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,38 +10,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
-
-func TestTheInboxAnswersAtVersion3AndSaysThatItNamesNoCall(t *testing.T) {
-	l := newLab(t)
-	in := func(name string) string { return filepath.Join(l.dir, name) }
-	write := func(name, text string) string {
-		l.ok(os.WriteFile(in(name), []byte(text), 0o600))
-		return in(name)
-	}
-	as := func(who string, args ...string) []string { return append(args, "--keys", in("keys"), "--as", who) }
-	p := l.place("old")
-	l.do(as("a", "agent", "new", "a")...)
-	founder := l.do(as("a", append([]string{"genesis", "founder", "--data", p.Data()}, p.Flags()...)...)...)
-	l.do("genesis", "new", write("founder.json", founder), "--name", "Old", "--out", in("genesis.json"),
-		"--nonce", membership.Nonce(3, make([]byte, 16)))
-	l.do(as("a", "genesis", "sign", in("genesis.json"))...)
-	l.do(as("a", p.SetupArgs("init", "--genesis", in("genesis.json"))...)...)
-	l.start(p)
-	l.awaitReady(p)
-	l.agents("a", p, "ada", "eve")
-	l.do(l.as("eve", p, "agora", "propose", "--id", "1", "--action", "{}", "--voters", "ada", "--approvals", "1")...)
-
-	_, err := l.try(l.as("ada", p, "agora", "vote", "eve/1", "yes", "--call", "{}")...)
-	wantWords(t, fmt.Sprint(err), "--call needs state-machine version 4")
-	if _, err := l.try(l.as("ada", p, "approve", "eve/1", "--call", "{}", "--yes")...); err == nil {
-		t.Error("approve has dropped its --call")
-	}
-	term := (&desk{T: t}).inbox(write("ada.yaml", "node: ["+p.URL+"]\nas: ada\n"))
-	term.until("[q] quit: ", "y\n")
-	wantWords(t, term.until("Recorded: vote yes", ""), "names no call")
-	wantWords(t, l.do(l.as("eve", p, "agora", "get", "eve/1")...), "approved by ada")
-	wantWords(t, l.do(l.as("eve", p, "proof", "get", "--decision", "eve/1")...), "BEF0REV4")
-}
 
 func TestANodeCannotTalkTheInboxOutOfNamingTheCall(t *testing.T) {
 	s := newStage(t)

@@ -58,10 +58,6 @@ func TestADryRunPreviewsTheActionAsGiven(t *testing.T) {
 	refusal = machine.Refuse(machine.CodeNotAuthorized, "", "ada is no operator")
 	wantWords(t, s.ok("remove", n1, "--dry-run", "--field", "warning"), "only an outline", "ada is no operator")
 	s.fails(cli.ExitRefused, machine.CodeNotAuthorized, "invite", "--replace", n1, "--dry-run")
-
-	refusal = machine.Refuse(machine.CodeMalformed, "", "unknown field")
-	s.answers["registry.defects"] = machine.Refuse("method_not_found", "", "as a node of 0.5.0")
-	wantWords(t, s.ok("remove", n1, "--dry-run", "--field", "warning"), "earlier release")
 }
 
 func TestRepeatingAFinishedRetirementWarnsOfNothing(t *testing.T) {

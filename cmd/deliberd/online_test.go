@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"fmt"
 	"log/slog"
 	"os"
 	"regexp"
@@ -24,6 +23,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm/standard"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -388,13 +388,12 @@ func TestInvitingPrintsOneLineWhoseSecretStaysHere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := fmt.Sprintf(`{"expires_in_ms":3600000,"key":%q,"role":"observer"}`, key.Public().X())
-	if string(s.last.Body) != want {
-		t.Errorf("%s, want %s", s.last.Body, want)
+	want := membership.Invite{ExpiresInMS: 3600000, Key: key.Public().X(), Role: membership.RoleObserver}
+	if err := want.Prove(apitest.Cluster, s.last.Actor, key); err != nil {
+		t.Fatal(err)
 	}
-	s.answers["membership.members"] = membership.MembersAnswer{FSMVersion: 4}
-	if s.ok("invite"); !strings.Contains(string(s.last.Body), `"proof":`) {
-		t.Errorf("at version 4: %s", s.last.Body)
+	if text := canon.MustMarshal(want); string(s.last.Body) != string(text) {
+		t.Errorf("%s, want %s", s.last.Body, text)
 	}
 	s.answers["membership.invite"] = membership.InvitationView{State: membership.PendingApproval, Change: r1, ExpiresMS: expires}
 	if _, _, errs := s.run("invite"); !strings.Contains(errs, "deliberd approve "+r1) || !strings.Contains(errs, "can read all") {
@@ -505,7 +504,7 @@ func TestReadsPrintTables(t *testing.T) {
 		"round_list":    {"deliberatic.list", deliberatic.List{Rounds: []deliberatic.Listed{{Round: r1, Title: "Which pump?", Phase: deliberatic.PhaseVerdict, Positions: 2, Path: deliberatic.PathFast}}}, "round list --limit 1", `{"limit":1}`},
 		"round_explain": {"deliberatic.explain", explanation(t), "round explain " + r1, `{"round":"` + r1 + `"}`},
 	} {
-		s.answers[c.query], s.answers["membership.preview"] = c.answer, machine.Refuse(machine.CodeUnknownKind, "", "as a node of an earlier release")
+		s.answers[c.query], s.answers["membership.preview"] = c.answer, machine.Refuse(machine.CodeUnknownKind, "", "no preview")
 		golden(t, name, s.ok(strings.Fields(c.line)...))
 		if string(s.params) != c.params {
 			t.Errorf("%s: asked with %s, want %s", name, s.params, c.params)

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/membership"
 )
 
 func TestRunSignsNoGenesisThatItsOperatorHasNotChecked(t *testing.T) {
@@ -27,10 +26,4 @@ func TestRunSignsNoGenesisThatItsOperatorHasNotChecked(t *testing.T) {
 	wantWords(t, refusal, "not on this machine", "your agreement")
 	s.ok("genesis", "new", "--name", "right", "--out", "right", files[0], files[1])
 	s.fails(cli.ExitUsage, "usage", run("right")...)
-}
-
-func TestAPinnedKeyFromBeforeRequestsIsNamedUntilItIsRotated(t *testing.T) {
-	t.Parallel()
-	out := followWith(t, []string{"NONCE=" + membership.Nonce(3, make([]byte, 16))}, "cmd/deliberd/testdata/pages/held-key.md")
-	wantWords(t, out, "ops may have a copy of the key of ada")
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 	"github.com/deliberd/deliberd/webhook"
@@ -131,7 +130,7 @@ func requestsWith(l cli.IDLookup, part string) (ids []string, _ error) {
 		pendingChanges, askedSubjects, proposalsWith, votesWith, roundsWith,
 	} {
 		found, err := list(l, part)
-		if err != nil && client.CodeOf(err) != machine.CodeMalformed { // an earlier release cannot search its lists
+		if err != nil {
 			return nil, err
 		}
 		ids = append(ids, found...)
@@ -202,7 +201,7 @@ var keyID = cli.IDAmong(partOfKey, func(l cli.IDLookup, _ string) (ids []string,
 	if err != nil {
 		return nil, err
 	}
-	list, _ := cli.QueryFor(l, registry.QueryKeys, registry.GetParams{ID: owner}) // state-machine version 1 has no such keys
+	list, _ := cli.QueryFor(l, registry.QueryKeys, registry.GetParams{ID: owner}) // the command itself reports an unknown principal
 	for _, k := range list.Keys {
 		ids = append(ids, k.KID)
 	}

@@ -18,12 +18,9 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/invitation"
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
-	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -34,11 +31,9 @@ type office struct {
 	cluster *embedded.Cluster
 }
 
-func newOffice(t *testing.T) office { return officeAt(t, fsm.Version) }
-
-func officeAt(t *testing.T, version uint64) office {
+func newOffice(t *testing.T) office {
 	d := newDesk(t)
-	c := testcluster.Start(t, embedded.Config{Dir: d.dir, Tune: func(_ int, cfg *node.Config) { cfg.Speaks = version }})
+	c := testcluster.Start(t, embedded.Config{Dir: d.dir})
 	config := "node: [" + c.URLs()[0] + "]\nkeys: keys\nas: operator\n"
 	if err := os.WriteFile(filepath.Join(d.dir, "deliberd.yaml"), []byte(config), 0o600); err != nil {
 		t.Fatal(err)
@@ -180,23 +175,6 @@ func TestAnInvitationEndsEarlierOnesAndAsksBeforeItMovesALaptop(t *testing.T) {
 	if h.install("claude-code", "--join", lees, "--replace-team"); h.setup.Console.Principal != "lee" {
 		t.Errorf("the laptop has %+v", h.setup)
 	}
-}
-
-func TestATeamNeedsVersion4(t *testing.T) {
-	o := officeAt(t, 3)
-	o.fails("needs state-machine version 4", "agent", "invite", "kim", "--lead", "--yes")
-
-	c := must(o.cluster.Client(o.cluster.Operator()))
-	cluster := must(c.Cluster(t.Context()))
-	body := must(registry.NewRegister(cluster, c.Me().ID, "laptop", machine.Agent, "", must(client.NewIdentity("laptop")).Key()))
-	if _, _, err := client.Do(t.Context(), c, registry.KindRegister, body); err != nil {
-		t.Fatal(err)
-	}
-	link := must(invitation.NewLink(t.Context(), c, registry.Invite{ID: "laptop", LifeMS: 600_000}))
-	text := invitation.Invitation{Cluster: cluster, Nodes: o.cluster.URLs(), Policy: "team.agents", Agent: link.Token()}
-	h := o.laptop()
-	h.fails("needs state-machine version 4", "hook", "install", "claude-code", "--join", text.String())
-	h.fails("has no hook", "hook", "status")
 }
 
 func TestAnInvitationWorksOnceAndSaysWhatHasBecomeOfIt(t *testing.T) {

@@ -67,7 +67,7 @@ func (m *Member) SkillsWith(ctx context.Context, e Earlier) ([]coalition.Skill, 
 				return answer, err
 			}
 		}
-		return m.door.call(ctx, http.MethodGet, route, nil) // other hosts and older releases serve only this
+		return m.door.call(ctx, http.MethodGet, route, nil) // other hosts serve only this
 	})
 }
 

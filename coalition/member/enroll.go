@@ -17,7 +17,7 @@ type Enrollment struct {
 	Scope   *coalition.Scope `json:"scope,omitempty"`
 }
 
-// Enroll invites a business, a machine or an edge. It needs state-machine version 2.
+// Enroll invites a business, a machine or an edge.
 func (o *Operator) Enroll(ctx context.Context, coalitionID string, e Enrollment) (Invited, error) {
 	return o.invited(ctx, e, "admin", "coalitions", coalitionID, "enrollments")
 }

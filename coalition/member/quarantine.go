@@ -11,7 +11,6 @@ type Quarantine struct {
 }
 
 // Quarantine starts or ends a quarantine, and returns the position of its notice in the log.
-// It needs state-machine version 4.
 func (o *Operator) Quarantine(ctx context.Context, coalitionID string, q Quarantine) (seq uint64, err error) {
 	var notice struct {
 		Seq uint64 `json:"seq"`

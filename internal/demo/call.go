@@ -14,7 +14,6 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -47,14 +46,6 @@ func refundHash(euros int) (string, error) {
 // opening plays a call that two people approve, a node that forges the record, and an
 // offline verification of the true one.
 func (s *stage) opening(ctx context.Context) error {
-	version, err := s.clients[requester].Version(ctx)
-	if err != nil {
-		return fmt.Errorf("read the state-machine version: %w", err)
-	}
-	if version < feature.ApprovalRecords {
-		s.say("\nThe approval of a call is left out: it needs state-machine version %d (`deliberd upgrade`).", feature.ApprovalRecords)
-		return nil
-	}
 	approvers, err := CastApprovers(ctx, s.cluster, s.members)
 	if err != nil {
 		return err

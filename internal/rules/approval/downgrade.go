@@ -10,13 +10,10 @@ import (
 // CodeDowngraded refuses an action that was signed for a cluster below [feature.Authority].
 const CodeDowngraded = "downgraded"
 
-// downgradeMark ends the id of an answer that a client has signed without the call's hashes, because a
+// downgradeMark ends the id of an answer that a client up to release 0.6.0 has signed without the call's hashes, because a
 // node had refused them. Earlier versions take it for any id, and later ones refuse it. A node
 // therefore gains nothing by lying about the version, as with the downgrade sentinel of TLS 1.3.
 const downgradeMark = "BEF0REV4"
-
-// MarkDowngraded puts the mark at the end of a new action id.
-func MarkDowngraded(id string) string { return id[:len(id)-len(downgradeMark)] + downgradeMark }
 
 // CheckDowngrade refuses a marked id under a version that takes the hashes.
 func CheckDowngrade(version uint64, id string) *machine.Refusal {

@@ -14,7 +14,7 @@ func TestAnAnswerSignedForAnEarlierVersionCountsOnlyThere(t *testing.T) {
 		c := found(t, version, []string{"acme"})
 		c.hireEverybody("acme", "acme")
 		c.do(requester, "agora.propose", object{"id": "pay", "action": toolCall("pay"), "voters": people, "approvals": 1})
-		id, body := approval.MarkDowngraded(actionID("yes")), object{"roundId": requester + "/pay", "choice": "yes"}
+		id, body := actionID("yes")[:18]+"BEF0REV4", object{"roundId": requester + "/pay", "choice": "yes"}
 		action, err := key("ada").Sign(c.genesis, id, "agora.vote", "ada", body)
 		c.must(err)
 		text, err := action.Encode()

@@ -12,9 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
-	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -133,13 +131,10 @@ func (r *review) query(ctx context.Context, name string, params, out any) error 
 	return r.client.Query(ctx, name, params, out)
 }
 
-// agents lists those that have reported calls. A cluster that keeps no calls has none.
+// agents lists those that have reported calls.
 func (r *review) agents(ctx context.Context) ([]activity.Agent, error) {
 	var list activity.AgentList
 	err := r.query(ctx, string(activity.QueryAgents), activity.AgentsParams{Owner: r.filter.Owner}, &list)
-	if outdated.Refusal(ctx, r.client, err, feature.Activity) {
-		return nil, nil
-	}
 	return list.Agents, err
 }
 

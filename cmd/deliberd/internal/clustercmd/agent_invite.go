@@ -193,9 +193,6 @@ func (i *inviter) agree(cmd *cobra.Command, plan invitePlan) (bool, error) {
 }
 
 func (i *inviter) plan(ctx context.Context, c *client.Client) (p invitePlan, err error) {
-	if err := needVersion4(ctx, c, "an invitation", "register each developer's keys with `deliberd agent register`"); err != nil {
-		return p, err
-	}
 	known, err := invitation.Look(ctx, c, i.member)
 	if err != nil {
 		return p, err

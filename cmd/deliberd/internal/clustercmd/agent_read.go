@@ -94,8 +94,8 @@ func (a *app) printPasskeys(cmd *cobra.Command, v registry.View) {
 		list, err = client.Query(ctx, c, registry.QueryPasskeys, registry.GetParams{ID: v.ID}, cli.Stale(cmd)...)
 		return err
 	})
-	if code := client.CodeOf(err); err != nil && code != "method_not_found" { // a node of an earlier release has none
-		a.Warn("the passkeys could not be listed (" + code + ")")
+	if err != nil {
+		a.Warn("the passkeys could not be listed (" + client.CodeOf(err) + ")")
 	}
 	if len(list.Passkeys) == 0 {
 		return

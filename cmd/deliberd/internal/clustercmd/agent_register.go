@@ -96,7 +96,7 @@ func (a *app) chooseKey(from keySource, id string) (keySource, error) {
 func (a *app) withKey(ctx context.Context, c *client.Client, body registry.Register, from keySource) (registry.Register, error) {
 	switch {
 	case from.none:
-		return body, needVersion4(ctx, c, "--no-key", "register a key")
+		return body, nil
 	case from.request != "":
 		r, err := a.readRequest(ctx, c, from.request, body.ID)
 		return r.Registration(body), err
@@ -121,9 +121,6 @@ func (a *app) withKey(ctx context.Context, c *client.Client, body registry.Regis
 
 func (a *app) register(ctx context.Context, c *client.Client, body registry.Register, from keySource) error {
 	body, err := a.withKey(ctx, c, body, from)
-	if err == nil && body.Owner != "" {
-		err = needVersion4(ctx, c, "--owner", "leave it out")
-	}
 	if err != nil {
 		return err
 	}
@@ -189,10 +186,7 @@ func (a *app) agentOwn() *cobra.Command {
 	cmd := cli.Does(a.App, registry.KindOwn, "own ID PERSON", "  deliberd agent own grace-laptop grace --as ops",
 		func(given []string) (registry.Own, error) { return registry.Own{ID: given[0], Owner: given[1]}, nil },
 		func(o registry.Own) { fmt.Fprintf(a.Out, "%s owns %s\n", o.Owner, o.ID) },
-		cli.OwnedAlready,
-		func(ctx context.Context, c *client.Client, _ registry.Own) error {
-			return needVersion4(ctx, c, "an owner", "leave the agent without one")
-		})
+		cli.OwnedAlready)
 	cmd.Long = `Name the person who owns an agent that has no owner yet. Both must belong to the same
 operator. Revoking the person then revokes the agent, and a domain's rule can require
 or exclude the owner's approval. The owner cannot be changed afterwards.`

@@ -6,7 +6,6 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/keyrequest"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -29,16 +28,6 @@ func (a *app) readRequest(ctx context.Context, c *client.Client, path, id string
 		return r, machine.Refuse(machine.CodeWrongCluster, again, "%s is for cluster %.12q", path, r.Cluster)
 	case r.Operator != registry.Any && r.Operator != c.Me().ID:
 		return r, machine.Refuse(machine.CodeNotAuthorized, again, "%s is for the operator %.128q", path, r.Operator)
-	case r.Cluster == registry.Any || r.Operator == registry.Any:
-		return r, needVersion4(ctx, c, "a request that does not name both its cluster and its operator", again)
 	}
 	return r, nil
-}
-
-// needVersion4 refuses what an earlier version would only call malformed.
-func needVersion4(ctx context.Context, c *client.Client, what, instead string) error {
-	if has, err := c.Supports(ctx, feature.Authority); has || err != nil {
-		return err
-	}
-	return machine.Refuse(machine.CodeMalformed, "run `deliberd upgrade 4`, or "+instead, "%s needs state-machine version 4", what)
 }

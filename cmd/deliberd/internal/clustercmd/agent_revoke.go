@@ -46,7 +46,7 @@ func (a *app) agentRevoke() *cobra.Command {
 			}
 			fmt.Fprintf(a.Out, "revoked %s's key %s\n", r.ID, r.KID)
 			fmt.Fprintf(a.Out, "next, the operator, if it was the key in use: deliberd agent rotate %s --request FILE\n", r.ID)
-		}, checkInvited, notePasskey)
+		}, notePasskey)
 	cmd.Long = `Revoke a principal permanently, or with --kid one of its keys or passkeys.
 
 A person's agents, devices, unused links, passkeys and webhooks end with them. So do the
@@ -83,13 +83,6 @@ func (f *invitedFlag) declare(cmd *cobra.Command) {
 	cmd.Flags().StringVar((*string)(f), "invited", "", "what becomes of the keys that it has registered for others, and the devices from its links: "+
 		"keep or revoke (default: keep for a person, revoke for one key)")
 	flags.Keywords(cmd.Flags(), "invited", "keep", "revoke")
-}
-
-func checkInvited(ctx context.Context, c *client.Client, b registry.Revoke) error {
-	if b.Invited == "" {
-		return nil
-	}
-	return needVersion4(ctx, c, "--invited", "leave it out")
 }
 
 // invitedAndKept reports whether a dependent is another principal's, and outlasts an orderly revocation.

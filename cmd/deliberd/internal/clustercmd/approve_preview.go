@@ -15,7 +15,6 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -120,29 +119,21 @@ func queryAction(ctx context.Context, c *client.Client, outline membership.Previ
 	return client.Query(ctx, c, membership.QueryPreview, outline, options...)
 }
 
-// previewInstead shows the outline of an action whose preview has failed, for two cases: nodes of 0.5.0 know only
-// outlines, and its --dry-run took command lines that cannot be sent. Otherwise it returns the failure.
+// previewInstead shows for --dry-run the outline of an action whose preview has failed, such as one whose key is not
+// known yet. Otherwise it returns the failure.
 func previewInstead(ctx context.Context, c *client.Client, outline membership.PreviewParams, failure error, dry bool,
 	options []client.ReadOption) (preview, error) {
-	var warning string
 	code := client.CodeOf(failure)
-	if dry && code != api.CodeNoLeader && code != api.CodeTimeout {
-		warning = "this shows only an outline of the change, as an operator could make it; the command as given fails: " + failure.Error()
-	}
-	if code == machine.CodeMalformed {
-		_, err := domaincheck.Defects(ctx, c, "", options...)
-		if client.CodeOf(err) == "method_not_found" {
-			warning, failure = domaincheck.Unchecked(err), nil
-		}
-	}
-	if warning == "" || outline.What == "invite" && outline.Subject != "" { // 0.5.0 has no --replace
-		return preview{}, cmp.Or[error](failure, machine.Refuse(code, "upgrade the node", "this node's release replaces no voters"))
+	replaces := outline.What == "invite" && outline.Subject != "" // no outline describes that
+	if !dry || replaces || code == api.CodeNoLeader || code == api.CodeTimeout {
+		return preview{}, failure
 	}
 	e, err := queryOutline(ctx, c, outline, options)
 	if err != nil {
-		return preview{}, cmp.Or(failure, err)
+		return preview{}, failure
 	}
-	return preview{Effect: e, Warning: warning}, nil
+	warning := "this shows only an outline of the change, as an operator could make it; the command as given fails: "
+	return preview{Effect: e, Warning: warning + failure.Error()}, nil
 }
 
 // nameChange returns a line that says what a pending change is, which neither its ID nor its effect does.
@@ -156,13 +147,11 @@ func nameChange(ctx context.Context, c *client.Client, id string, options []clie
 	return "", err
 }
 
-// queryOutline names the actor as the owner or the inviter of a voter. Nodes of earlier releases
-// know no inviter, so it is left out before the version that tells the two apart.
+// queryOutline names the actor as the owner or the inviter of a voter.
 func queryOutline(ctx context.Context, c *client.Client, p membership.PreviewParams, options []client.ReadOption) (membership.Effect, error) {
 	if p.What == "invite" {
 		if p.Operator = cmp.Or(p.Operator, c.Me().ID); p.Operator != c.Me().ID {
-			confirms, err := c.Supports(ctx, feature.ConfirmedNodes, options...)
-			p.Inviter = cli.Yes(err == nil && confirms, c.Me().ID)
+			p.Inviter = c.Me().ID
 		}
 	}
 	return client.Query(ctx, c, membership.QueryPreview, p, options...)

@@ -18,8 +18,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/invitation"
-	"github.com/deliberd/deliberd/internal/base/feature"
-	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -50,9 +48,6 @@ func ConsoleLink(ctx context.Context, c *client.Client, nodeURL, person string, 
 		ID: person, LifeMS: life.Milliseconds(),
 		People: slices.Contains(scopes, ScopePeople), Upgrade: slices.Contains(scopes, ScopeUpgrade),
 	})
-	if outdated.Refusal(ctx, c, err, feature.SecondaryKeys) {
-		err = cli.Advise(err, "the console needs state-machine version 2: run this build on every node, and see `deliberd upgrade`")
-	}
 	if err != nil {
 		return SignInLink{}, err
 	}
@@ -99,11 +94,6 @@ With --scope, the browser also acts for the operator:
 				}
 			}
 			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-				if len(scopes) > 0 {
-					if err := needVersion4(ctx, c, "--scope", "leave it out"); err != nil {
-						return err
-					}
-				}
 				link, err := ConsoleLink(ctx, c, a.LiveNode(ctx), cmp.Or(person, c.Me().ID), life, scopes...)
 				if err != nil {
 					return err

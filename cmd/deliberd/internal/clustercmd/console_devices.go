@@ -42,7 +42,7 @@ func (a *app) consoleRevoke() *cobra.Command {
 	cmd := cli.Does(a.App, registry.KindRevoke, "revoke KEY", "  deliberd console revoke --as kim -- NzbLsXh8uDCcd-6MNwXF4W_7noWXFZAfHkxZsRGC9Xs", func(given []string) (registry.Revoke, error) {
 		id, err := a.PersonOrMe(person)
 		return registry.Revoke{ID: id, KID: given[0], Reason: reason, Invited: string(invited)}, err
-	}, func(r registry.Revoked) { cli.Facts(a.Out, "revoked", r.KID, "of", r.ID) }, checkSecondary, checkInvited)
+	}, func(r registry.Revoked) { cli.Facts(a.Out, "revoked", r.KID, "of", r.ID) }, checkSecondary)
 	cmd.Short, cmd.Annotations = "Revoke a device, a delegation or a link, and all that came from it", nil
 	cmd.Flags().StringVar(&person, "person", "", "principal that has the key (default: the one named by --as)")
 	cmd.Flags().StringVar(&reason, "reason", "revoked on the command line", "reason recorded in the decision log")

@@ -121,7 +121,7 @@ func rotation(id string, withdraw bool) registry.DependentsParams {
 }
 
 // dependentsOfChange lists what rekeying or retiring an operator would affect. It is empty
-// for any other change, and at a node of an earlier release.
+// for any other change.
 func dependentsOfChange(ctx context.Context, c *client.Client, p membership.PreviewParams, options []client.ReadOption) []registry.Dependent {
 	if p.Change != "" {
 		pending, _ := client.Query(ctx, c, membership.QueryChanges, membership.None{}, options...)
@@ -146,7 +146,7 @@ func dependentsOfChange(ctx context.Context, c *client.Client, p membership.Prev
 const withdrawRounds = 8
 
 // withdrawKeys revokes an operator's replaced key, given by x if it is known, and all keys that
-// came from any of its earlier keys. From version 3 the first step alone reaches those of the last key.
+// came from any of its earlier keys. The first step alone reaches those of the last key.
 func withdrawKeys(ctx context.Context, c *client.Client, replaced string) error {
 	me := c.Me().ID
 	var doomed []registry.Dependent
@@ -161,9 +161,6 @@ func withdrawKeys(ctx context.Context, c *client.Client, replaced string) error 
 			}
 		}
 		list, err := client.Query(ctx, c, registry.QueryDependents, rotation(me, true))
-		if client.CodeOf(err) == "method_not_found" {
-			return nil // a node of an earlier release: withDependents warns
-		}
 		doomed = slices.DeleteFunc(list.Dependents, func(d registry.Dependent) bool { return d.Kind == "webhook" })
 		if err != nil || len(doomed) == 0 {
 			return err

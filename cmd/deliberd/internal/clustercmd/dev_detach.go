@@ -181,11 +181,5 @@ func (a *app) devStop(ctx context.Context, dir string) (stopped bool, err error)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return false, cli.Advise(err, "run the command again with a longer --timeout")
 	}
-	if err != nil || stopped {
-		return stopped, err
-	}
-	if err := devRequest(ctx, dir, "/stop", new(devState)); errors.Is(err, errEarlierDev) {
-		return false, cli.Advise(err, "interrupt it in the terminal where it runs")
-	}
-	return false, nil
+	return stopped, err
 }

@@ -22,9 +22,6 @@ const (
 // codeNoDevCluster is the refusal when no development cluster runs in a directory.
 const codeNoDevCluster = "no_dev_cluster"
 
-// errEarlierDev is a request that the cluster's process does not know.
-var errEarlierDev = errors.New("the development cluster was started by release 0.4.0 or earlier")
-
 // withDevSocket calls use with a path of the directory's socket that is short enough for the
 // system. For a deep directory, that path leads through a temporary symbolic link.
 func withDevSocket(dir string, use func(path string) error) error {
@@ -80,9 +77,6 @@ func devRequest(ctx context.Context, dir, route string, response any) error {
 			"no development cluster runs in %s", dir)
 	}
 	defer resp.Body.Close()
-	if resp.StatusCode == http.StatusNotFound {
-		return errEarlierDev
-	}
 	if err := json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(response); err != nil {
 		return fmt.Errorf("read the response of the cluster's process: %w", err)
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -92,14 +91,6 @@ That happens at once when every owner and pinned member has run the same command
 
 // claimed is what applies to a domain or a pattern; nil outside every claim.
 func claimed(ctx context.Context, c *client.Client, pattern string) (*registry.DomainView, error) {
-	version, err := c.Version(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if version < feature.Authority {
-		return nil, machine.Refuse(machine.CodeUnknownKind, fmt.Sprintf("have the operators run `deliberd upgrade %d`", feature.Authority),
-			"claims and records need state-machine version %d, and this cluster has version %d", feature.Authority, version)
-	}
 	v, err := client.Query(ctx, c, registry.QueryDomain, registry.DomainParams{Domain: pattern})
 	if client.CodeOf(err) == machine.CodeNotFound {
 		return nil, nil

@@ -46,7 +46,7 @@ func (p pinner) onlyPasskey(id string) (string, error) {
 	case err != nil:
 		return "", err
 	case len(list.Passkeys) == 0:
-		return "", machine.Refuse(codeWhichPin, "have them add one on the console's Devices page, which needs state-machine version 4",
+		return "", machine.Refuse(codeWhichPin, "have them add one on the console's Devices page",
 			"%s has no passkey to pin", id)
 	case len(list.Passkeys) == 1:
 		return list.Passkeys[0].KID, nil

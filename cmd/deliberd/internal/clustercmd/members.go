@@ -14,7 +14,6 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/membership"
@@ -182,15 +181,9 @@ func (a *app) invite(ctx context.Context, c *client.Client, body membership.Invi
 	if err != nil {
 		return Invited{}, err
 	}
-	version, err := c.Version(ctx)
-	if err != nil {
-		return Invited{}, err
-	}
 	body.Key = key.Public().X()
-	if version >= feature.KeyProofs {
-		if err := body.Prove(cluster, c.Me().ID, key); err != nil {
-			return Invited{}, err
-		}
+	if err := body.Prove(cluster, c.Me().ID, key); err != nil {
+		return Invited{}, err
 	}
 	state, _, err := client.Do(ctx, c, membership.KindInvite, body)
 	if err != nil {
@@ -290,7 +283,7 @@ for less. --dry-run shows that and sends nothing.
 it runs a build that supports the version.
 
 A request expires after 7 days. An operator can replace or withdraw its own request.
-From state-machine version 4 on, the other operators' approvals then stay.`
+The other operators' approvals then stay.`
 	cmd.Flags().StringSliceVar(&without, "without", nil, "node IDs of voters not to wait for")
 	cmd.AddCommand(cli.Does(a.App, membership.KindWithdraw, "withdraw VERSION", fmt.Sprintf("  deliberd upgrade withdraw %d --as ops", fsm.Version),
 		func(given []string) (membership.Withdraw, error) {

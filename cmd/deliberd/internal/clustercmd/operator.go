@@ -186,7 +186,7 @@ each of those either confirms its voter first, or is named in --unconfirmed-of a
 ` + votersRule
 	cmd.Flags().StringVar(&successor, "successor", "", "operator that takes over its agents and humans")
 	cmd.Flags().BoolVar(&revoke, "revoke", false, "revoke its agents and humans permanently")
-	cmd.Flags().BoolVar(&expel, "expel", false, "also remove its voters, in the same change; needs state-machine version 4")
+	cmd.Flags().BoolVar(&expel, "expel", false, "also remove its voters, in the same change")
 	cmd.Flags().StringSliceVar(&losers, "unconfirmed-of", nil, "with --expel: operators that lose the unconfirmed voters which it has invited for them")
 	return a.withPreview(cmd, stepOf(membership.KindRetireOperator, body), func(given []string) membership.PreviewParams {
 		if dry, _ := cmd.Flags().GetBool("dry-run"); dry && !revoke && successor == "" {

@@ -195,8 +195,8 @@ func (a *app) actAs(path string) {
 func (a *app) rotateOwn(ctx context.Context, c *client.Client, path string, bySpare, withdraw bool) error {
 	id := c.Me().ID
 	before, err := keysOf(ctx, c, id)
-	// An interrupted run has left the key revoked, and a node of an earlier release lacks the query.
-	if code := client.CodeOf(err); err != nil && code != machine.CodeRevoked && code != "method_not_found" {
+	// An interrupted run has left the key revoked.
+	if err != nil && client.CodeOf(err) != machine.CodeRevoked {
 		return err // the rotation would revoke a spare key that nothing then replaces
 	}
 	if err := a.rotate(ctx, c, id, path); err != nil {
@@ -209,11 +209,11 @@ func (a *app) rotateOwn(ctx context.Context, c *client.Client, path string, bySp
 	}
 	now, err := keysOf(ctx, c, id)
 	switch {
-	case err != nil && (withdraw || before.ID != "") && client.CodeOf(err) != "method_not_found":
+	case err != nil && (withdraw || before.ID != ""):
 		return machine.Refuse(cli.Describe(err).Code, "run `deliberd agent rotate"+cli.Yes(withdraw, " --withdraw")+"` again, and then `deliberd operator spare`",
 			"the key is replaced, but what came from the old one is neither listed nor withdrawn: %s", cli.Describe(err).Message)
 	case err != nil || now.ID == "":
-		return nil // the key is replaced; this is no operator, or the node is of an earlier release
+		return nil // the key is replaced; this is no operator
 	case withdraw:
 		err = withdrawKeys(ctx, c, before.Key)
 		fmt.Fprintf(a.Err, "warning: the principals, keys and grants that the old key has registered stay valid; check `deliberd agent list --operator %s` and `deliberd call registry.grants`\n", id)

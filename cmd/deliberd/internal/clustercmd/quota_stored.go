@@ -32,9 +32,9 @@ func (a *app) showUsage(cmd *cobra.Command, node string) error {
 	})
 }
 
-// printStored adds what a principal has stored, if the cluster counts that.
+// printStored adds what a principal has stored, if anything.
 func (a *app) printStored(cmd *cobra.Command, id string) {
-	_ = a.Call(cmd, func(ctx context.Context, c *client.Client) error { // earlier releases lack the query
+	_ = a.Call(cmd, func(ctx context.Context, c *client.Client) error { // the command's result stands without it
 		u, err := usageOf(ctx, c, id, cli.Stale(cmd)...)
 		if u.Stored > 0 || u.Total > 0 {
 			a.printUsage(u)
@@ -57,7 +57,7 @@ func (a *app) printUsage(accounts ...membership.Usage) {
 		recent := cli.Size(uint64(u.Recent)) + " of " + cli.Size(uint64(u.Rate))
 		rows = append(rows, []string{u.Principal, string(u.Kind), u.Operator, cli.Size(uint64(u.Stored)), totalText(u.Total), recent})
 	}
-	cli.Table(a.Out, "nothing is counted yet; that begins with state-machine version 5", []string{"ID", "KIND", "OPERATOR", "STORED", "TOTAL", "HOURLY"}, rows)
+	cli.Table(a.Out, "nothing is counted yet", []string{"ID", "KIND", "OPERATOR", "STORED", "TOTAL", "HOURLY"}, rows)
 }
 
 func totalText(total int64) string {
@@ -89,7 +89,7 @@ func (a *app) warnOfTotal(ctx context.Context, c *client.Client, b registry.SetQ
 	if b.Quota != nil {
 		return nil
 	}
-	u, _ := usageOf(ctx, c, b.Principal, client.Stale()) // earlier releases lack the query
+	u, _ := usageOf(ctx, c, b.Principal, client.Stale()) // a failure only omits the warning
 	if u.Total > 0 {
 		a.Warn(fmt.Sprintf("the total of %s stays in force; to remove it: deliberd agent quota %s --total 0", totalText(u.Total), b.Principal))
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/membership"
@@ -117,11 +116,18 @@ func (a *app) upgradeLocal(cmd *cobra.Command, version uint64, ask bool) (err er
 	if me, err := a.Me(); err == nil && me.ID == cli.LocalOperator { // its key is kept elsewhere
 		inBrowser = false
 	}
+	var lacksScope bool
+	if inBrowser && out.From < version {
+		err = a.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
+			lacksScope, err = PredatesScope(ctx, c, ScopeUpgrade)
+			return err
+		})
+	}
 	var next string
 	switch {
-	case out.From >= version:
-	case inBrowser && out.From < feature.Authority:
-		next = "It keeps working at this version. Its keys are only in a browser, which cannot switch it before version 4."
+	case err != nil, out.From >= version:
+	case lacksScope:
+		next = "It keeps working at this version. Its keys are only in a browser that was signed in without the power to switch it."
 	case inBrowser:
 		out.Confirm = a.LocalDevicesPage()
 		next = fmt.Sprintf("To switch to version %d, open this page in your signed-in browser, and press Upgrade:\n\n%s",

@@ -117,9 +117,6 @@ func printAmendment(w io.Writer, c *deliberatic.AmendmentContext) {
 		return
 	}
 	printLines(w, "  ", ballotText(c.Ballot))
-	if c.Current == "" { // before state-machine version 5
-		return
-	}
 	fmt.Fprintln(w, "  vindicated dissents:")
 	printLines(w, "  ", precedentsText(c.Precedents, c.Vindicated))
 	text, _ := json.Marshal(strings.TrimSuffix(c.Current, "\n")) // any string can be written

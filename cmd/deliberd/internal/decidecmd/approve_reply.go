@@ -84,7 +84,7 @@ func (p *reply) run(cmd *cobra.Command, id string) (err error) {
 	if p.dryRun {
 		return p.app.Show(preview, r.print)
 	}
-	d := &dialogue{app: p.app, client: c, screen: p.app.Err, keepsCall: cmd.Flags().Changed("call")}
+	d := &dialogue{app: p.app, client: c, screen: p.app.Err}
 	if asking {
 		p.app.DropTypedAhead()
 		d.lines = linesOf(ctx, p.app.In)

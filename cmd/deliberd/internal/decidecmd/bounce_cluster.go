@@ -9,9 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/bounce"
-	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/machine"
 )
 
 const exampleRun = "01JD0000000000000000000000"
@@ -20,7 +18,6 @@ func (a *app) bounceStart() *cobra.Command {
 	var b bounce.StartBody
 	var config func(string, ...string) bounce.Config
 	var deadline time.Duration
-	var olderCluster bool
 	cmd := cli.Does(a.App, bounce.KindStart, "start DOC", "  deliberd bounce start contract.md --agents ada,ben --passes 4 --private --as ada",
 		func(given []string) (_ bounce.StartBody, err error) {
 			if len(b.Agents) != 2 {
@@ -31,9 +28,7 @@ func (a *app) bounceStart() *cobra.Command {
 			}
 			c := config(given[0])
 			b.Passes, b.Retries, b.Lenses, b.Markers, b.Task = c.Passes, &c.Retries, c.Lenses, c.Markers, c.Task
-			if b.Format = c.Format; olderCluster {
-				b.Format = ""
-			}
+			b.Format = c.Format
 			b.Document, err = a.readDocument(given[0])
 			return b, cmp.Or(err, b.Check())
 		},
@@ -41,15 +36,7 @@ func (a *app) bounceStart() *cobra.Command {
 			a.printBounceStatus(s)
 			fmt.Fprintf(a.Out, "next, each agent: deliberd bounce join %s --exec COMMAND\n", s.Run)
 		})
-	f, start := cmd.Flags(), cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, given []string) error {
-		err := start(cmd, given)
-		// State-machine version 1 has no formats, and one that is only inferred must not stop the run.
-		if olderCluster = client.CodeOf(err) == machine.CodeMalformed && b.Format != "" && !f.Changed("format"); olderCluster {
-			return start(cmd, given)
-		}
-		return err
-	}
+	f := cmd.Flags()
 	config = bounceFlags(f)
 	f.StringSliceVar(&b.Agents, "agents", nil, "IDs of two registered agents, the reviewer first (required)")
 	f.DurationVar(&deadline, "deadline", bounce.DefaultTurnMS*time.Millisecond, "time limit for each answer; the run is aborted when it expires")

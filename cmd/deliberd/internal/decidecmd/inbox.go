@@ -15,11 +15,9 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
-	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
@@ -76,8 +74,6 @@ type dialogue struct {
 	lines   <-chan string
 	passed  map[string]bool // rows that are skipped or answered, by rowOf
 	omitted int             // as last printed
-
-	keepsCall bool // the user has named the call, so no answer is sent without its hashes
 }
 
 var errQuit = errors.New("the person has left")
@@ -283,13 +279,6 @@ func (d *dialogue) submit(ctx context.Context, r request, c choice, reason strin
 	answer, err := d.client.Do(ctx, r.kindOf(body), body)
 	if position, ok := body.(deliberatic.PositionBody); ok && client.CodeOf(err) == deliberatic.CodeSameAnswer {
 		return d.supportSameAnswer(ctx, position)
-	}
-	if !d.keepsCall && namesTheCall(r.Kind) && r.seen != (seen{}) && outdated.Refusal(ctx, d.client, err, feature.Authority) {
-		fmt.Fprintf(d.screen, "Warning: %s.\n", sentUnnamed)
-		r.seen = seen{}
-		unnamed := r.choices()
-		c = unnamed[slices.IndexFunc(unnamed, func(other choice) bool { return other.key == c.key })]
-		return sendDowngraded(ctx, d.client, r.Kind, c.body(reason))
 	}
 	return answer, err
 }

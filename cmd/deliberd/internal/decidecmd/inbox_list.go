@@ -102,17 +102,9 @@ func (a *app) answerWith(ask client.Ask) string {
 	return cmp.Or(a.Commands[ask.Kind], "deliberd call "+ask.Kind)
 }
 
-// proposerOf is who asks. A node of release 7a5c163 names only the proposers of tool calls.
-func proposerOf(ask client.Ask) string {
-	if ask.Call != nil {
-		return ask.Call.By
-	}
-	return ask.From
-}
-
 // requesterOf adds the owner and the project. They stand before the title, which a model chooses.
 func requesterOf(ask client.Ask) string {
-	who := proposerOf(ask) + cli.Yes(ask.Owner != "", " of "+ask.Owner)
+	who := ask.From + cli.Yes(ask.Owner != "", " of "+ask.Owner)
 	if ask.Call != nil && ask.Call.Held != nil && ask.Call.Held.Project != "" {
 		who += " in " + toolcall.Name(toolcall.Cut(ask.Call.Held.Project, 30))
 	}

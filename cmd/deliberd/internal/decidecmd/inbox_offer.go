@@ -60,7 +60,7 @@ func (o offer) breadths() []breadth {
 	return all
 }
 
-// mayLeaveOut is false below state-machine version 4, where an offer has no parts.
+// mayLeaveOut is false for an offer that was stored below state-machine version 4, which has no parts.
 func (o offer) mayLeaveOut(chosen []toolcall.Scope) bool { return o.Parts != nil && len(chosen) > 1 }
 
 // changed returns the scopes that are chosen after an input such as e or -2, or nil for any other input.

@@ -75,7 +75,7 @@ func (c ruleContext) needsReason() bool { return c.NeedsReason || c.ACPNeedsReas
 
 func readRequest(ctx context.Context, c *client.Client, ask client.Ask) (r request, err error) {
 	r.Ask = ask
-	r.From, r.offer = proposerOf(ask), offerOf(ctx, c, ask)
+	r.From, r.offer = ask.From, offerOf(ctx, c, ask)
 	if err := r.readDomain(ctx, c); err != nil {
 		return r, err
 	}

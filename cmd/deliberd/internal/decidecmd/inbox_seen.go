@@ -1,7 +1,6 @@
 package decidecmd
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -10,14 +9,10 @@ import (
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
-	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
-	"github.com/deliberd/deliberd/internal/service/outdated"
-	"github.com/deliberd/deliberd/machine"
 )
 
 // seen names the call that an answer is about, so that the signature holds for no other. Either hash may be empty.
@@ -48,21 +43,6 @@ func namesTheCall(kind string) bool {
 	}, kind)
 }
 
-// sendDowngraded sends an answer without its hashes, in a form that only a cluster that cannot take them accepts.
-func sendDowngraded(ctx context.Context, c *client.Client, kind string, body any) (client.Answer, error) {
-	a, err := c.Sign(ctx, kind, body)
-	if err != nil {
-		return client.Answer{}, err
-	}
-	if a, err = c.Me().Key().Sign(a.Cluster, approval.MarkDowngraded(a.ID), kind, a.Actor, body); err != nil {
-		return client.Answer{}, err
-	}
-	return c.Submit(ctx, a)
-}
-
-// sentUnnamed says that an answer goes out without its hashes.
-const sentUnnamed = "the node says that the cluster is below state-machine version 4, so your answer is sent again and names no call"
-
 // warnUnnamed is for a yes under a rule that is given without --call.
 func (a *app) warnUnnamed() {
 	a.Warn("without --call, your yes names no call, and `proof verify --keys` does not count it; " +
@@ -85,16 +65,7 @@ func (a *app) seenFlag(cmd *cobra.Command, s *seen, help string) *cobra.Command 
 				return err
 			}
 		}
-		err = run(cmd, given)
-		if *s == (seen{}) || client.CodeOf(err) != machine.CodeMalformed {
-			return err
-		}
-		return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-			if !outdated.Refusal(ctx, c, err, feature.Authority) {
-				return err
-			}
-			return cli.Advise(err, "--call needs state-machine version 4; without it, your answer names no call")
-		})
+		return run(cmd, given)
 	}
 	return cmd
 }

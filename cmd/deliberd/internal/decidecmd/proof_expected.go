@@ -44,7 +44,7 @@ func (e *expectation) declare(cmd *cobra.Command, keys *string) {
 func (a *app) expected(cmd *cobra.Command, e expectation) (*approval.Expected, error) {
 	given := cmd.Flags().Changed
 	if info, err := os.Stat(a.Flags.Keys); given("keys") && err == nil && info.IsDir() {
-		// Scripts for earlier releases pass their keys directory to every command.
+		// Elsewhere --keys names the directory of identities, which a script may pass to every command.
 		if i := slices.IndexFunc(flagsWithKeysFile, given); i >= 0 {
 			return nil, &cli.UsageError{
 				Message: fmt.Sprintf("--keys names the directory %q; with --%s it must name a file", a.Flags.Keys, flagsWithKeysFile[i]),

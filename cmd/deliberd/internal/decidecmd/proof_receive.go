@@ -14,7 +14,6 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/gitserver"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -30,7 +29,6 @@ type reception struct {
 	push      *gitserver.Push
 	client    *client.Client
 	approvals uint64
-	redeems   bool // the nodes say that the cluster has gate.redeem
 }
 
 func (a *app) proofPreReceive() *cobra.Command {
@@ -73,9 +71,6 @@ func (r *reception) run(cmd *cobra.Command) (err error) {
 
 	ctx, cancel := context.WithTimeout(cmd.Context(), r.app.Timeout)
 	defer cancel()
-	if r.redeems, err = r.client.Supports(ctx, feature.Changes); err != nil {
-		return err
-	}
 	approved, err := r.approval(ctx)
 	if err == nil {
 		err = r.keep(cmd.Context(), record, approved)
@@ -144,17 +139,12 @@ func (r *reception) refuse(err error) error {
 func (r *reception) howToAsk() string {
 	push, domain := r.push.Sorted(), strings.TrimSuffix(r.server.Expected.Rule, ".*")
 	ask := "deliberd agora propose --domain " + agentcall.Quote(domain) + " --approvals 1 --deadline 24h"
-	first, then := "Ask for it with:\n", "Once it is approved, push again without an option."
-	if r.redeems {
-		push.Server = r.client.Me().ID
-		first = "If your policy names this server, put `deliberd exec --` before your git push, " +
-			"and the approvers see the commits. An agent with the hook runs a plain git push in its shell.\n" +
-			"If the server finds no such approval, add this remote's address to the server's urls in the policy.\n" +
-			"Otherwise ask with:\n"
-	} else {
-		ask += " --vetoers YOU"
-		then = "Put your own id for YOU. Once it is approved, push again with -o approval=PROPOSER/ID."
-	}
+	const first = "If your policy names this server, put `deliberd exec --` before your git push, " +
+		"and the approvers see the commits. An agent with the hook runs a plain git push in its shell.\n" +
+		"If the server finds no such approval, add this remote's address to the server's urls in the policy.\n" +
+		"Otherwise ask with:\n"
+	const then = "Once it is approved, push again without an option."
+	push.Server = r.client.Me().ID
 	text, _ := json.Marshal(push) // of strings
 	action := "'" + strings.ReplaceAll(string(text), "'", `\u0027`) + "'"
 	if len(action) > longestArgument { // a shell's own printf has no such limit

@@ -2,7 +2,7 @@ package decidecmd
 
 // A git server takes a push on one of two proofs, each checked against its own files: the cluster's response to its
 // gate.redeem, or the end of a round from before state-machine version 5. The end of a later round says that it is not
-// enough, so a node gains nothing by denying the version or the ticket.
+// enough, so a node gains nothing by denying the ticket.
 
 import (
 	"cmp"
@@ -35,14 +35,8 @@ type approvedPush struct {
 
 func (r *reception) approval(ctx context.Context) (approvedPush, error) {
 	round := r.push.Round
-	if r.redeems {
-		if a, err := r.redeem(ctx); round == "" || client.CodeOf(err) != machine.CodeNotFound {
-			return a, err
-		}
-	}
-	if round == "" {
-		return approvedPush{}, machine.Refuse(machine.CodeNotFound, "name its round with -o approval=PROPOSER/ID",
-			"below state-machine version 5, the server cannot find an approval by itself")
+	if a, err := r.redeem(ctx); round == "" || client.CodeOf(err) != machine.CodeNotFound {
+		return a, err
 	}
 	a, err := r.atAnyNode(func() (approvedPush, error) { return r.proveEnd(ctx, round) })
 	if err == nil && a.needsTicket {

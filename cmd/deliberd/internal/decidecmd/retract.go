@@ -13,7 +13,6 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -28,9 +27,6 @@ func (a *app) orRetract(cmd *cobra.Command, round string, refusal error) error {
 		return refusal
 	}
 	return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-		if able, err := c.Supports(ctx, feature.Changes); err != nil || !able {
-			return refusal
-		}
 		ticket, answer, err := client.Do(ctx, c, takeover.KindRetract, takeover.TicketName{Subject: round})
 		if code := client.CodeOf(err); code == machine.CodeNotFound || code == registry.CodeOutOfScope {
 			return refusal

@@ -16,8 +16,6 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/invitation"
-	"github.com/deliberd/deliberd/internal/base/feature"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
 )
 
@@ -54,11 +52,6 @@ On a team's laptop, it prints a link at which the lead confirms this in the cons
 func (a *app) addSlack(ctx context.Context, c *client.Client, b webhook.AddSlack) error {
 	if b.Team == "" {
 		a.suggestChannel(ctx, c)
-	} else if supported, err := c.Supports(ctx, feature.Changes); err != nil {
-		return err
-	} else if !supported {
-		return machine.Refuse(machine.CodeMalformed, "run `deliberd upgrade 5`, or leave out --team and --commands",
-			"a team's channel needs state-machine version 5")
 	}
 	if b.Console == "" {
 		if b.Console = cmp.Or(a.Cfg.Node...); b.Team != "" {

@@ -188,15 +188,8 @@ func refused(err error, fix string) Finding {
 	return found(Problem, fix, "%v", err)
 }
 
-// checkStatus shows the node's own problems. An older node lists none, so they are derived.
+// checkStatus shows the node's own problems.
 func checkStatus(st api.Status) (out []Finding) {
-	if st.MayFail == nil {
-		st.Problems = health.Reported(st)
-		if !st.Ready {
-			st.Problems = slices.Insert(st.Problems, 0, api.Problem{Code: api.CodeNotReady, Message: st.Unready, Unready: true,
-				Fix: "see the other findings and the node's log; a node that catches up needs only time"})
-		}
-	}
 	for _, p := range st.Problems {
 		if slices.Contains(checkedHere, p.Code) {
 			continue

@@ -110,12 +110,8 @@ func TestARunningAndAStoppedNodeAreComparedWithTheirPeers(t *testing.T) {
 	}
 }
 
-func TestANodesOwnProblemsAreShownAndThoseOfAnOlderNodeAreDerived(t *testing.T) {
+func TestANodesOwnProblemsAreShown(t *testing.T) {
 	t.Parallel()
-	older := api.Status{Unready: "catching up", Damaged: "raft.db", Copied: []api.Copy{{NodeID: "a"}}, Guilty: []string{"b"}, Diverged: []string{"b"}}
-	if got := summary(t, checkStatus(older)); got != "problem problem problem problem" {
-		t.Errorf("an older node: %s", got)
-	}
 	got := checkStatus(api.Status{Ready: true, MayFail: new(0), Problems: []api.Problem{{Code: "not_signing", Message: "m", Fix: "f"}}})
 	if want := (Finding{Level: Problem, Message: "m (not_signing)", Fix: "f"}); len(got) != 1 || got[0] != want {
 		t.Errorf("got %+v", got)

@@ -72,7 +72,7 @@ func defectFinding(d registry.DomainDefect) Finding {
 }
 
 func sharedFindings(list registry.SharedList) (out []Finding) {
-	const fix = "if that is not intended, claim it with `deliberd domain claim` (state-machine version 4), or grant narrower patterns"
+	const fix = "if that is not intended, claim it with `deliberd domain claim`, or grant narrower patterns"
 	for _, d := range list.Domains {
 		operators := strings.Join(d.Operators, ", ")
 		if list.Confined && registry.Covers(startingDomains, d.Pattern) {

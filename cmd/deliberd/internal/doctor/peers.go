@@ -58,7 +58,7 @@ func (e *exam) findMembers(ctx context.Context) {
 // nodeReaches reports whether the running node finds no fault with a voter. One behind NAT works without accepting connections.
 func (e *exam) nodeReaches(id string) bool {
 	st := e.status
-	return st != nil && st.MayFail != nil && st.Ready && slices.Contains(st.Voters, id) &&
+	return st != nil && st.Ready && slices.Contains(st.Voters, id) &&
 		!slices.ContainsFunc(st.Problems, func(p api.Problem) bool { return p.Node == id })
 }
 
@@ -151,7 +151,7 @@ func (e *exam) checkPeers() (out []Finding) {
 			}
 		}
 	}
-	if quorum := membership.Quorum(voters); e.Running && up < quorum && (e.status == nil || e.status.MayFail == nil) { // a newer node reports it
+	if quorum := membership.Quorum(voters); e.Running && up < quorum && e.status == nil { // or the status reports it
 		out = append(out, found(Problem, "bring voters back; if they are permanently lost, see `deliberd help recovery`", "%d of %d voters respond, and decisions need %d", up, voters, quorum))
 	}
 	if e.Running && e.peers == nil {

@@ -27,19 +27,11 @@ func Step[B, R any](kind machine.ActionOf[B, R], body B) membership.PreviewStep 
 // Preview shows what the caller's actions, of which there is at least one, would do once they are approved.
 func Preview(ctx context.Context, c *client.Client, steps ...membership.PreviewStep) (membership.Effect, error) {
 	action := &membership.PreviewAction{Kind: steps[0].Kind, Body: steps[0].Body, Signer: c.Me().Key().KID(), Then: steps[1:]}
-	e, err := client.Query(ctx, c, membership.QueryPreview, membership.PreviewParams{Action: action})
-	if client.CodeOf(err) == machine.CodeMalformed { // also what a node of release 0.5.0 says to the field action
-		_, older := Defects(ctx, c, "")
-		err = cmp.Or(older, err)
-	}
-	return e, err
+	return client.Query(ctx, c, membership.QueryPreview, membership.PreviewParams{Action: action})
 }
 
 // Unchecked explains an error of [Defects] or [Preview].
 func Unchecked(err error) string {
-	if client.CodeOf(err) == "method_not_found" {
-		return "the domains' rules were not checked, because the node runs an earlier release"
-	}
 	return "the domains' rules were not checked (" + cmp.Or(client.CodeOf(err), err.Error()) + ")"
 }
 

@@ -23,12 +23,9 @@ func List(ctx context.Context, c *client.Client, options ...client.ReadOption) (
 	}
 }
 
-// Survey reads every record and every claim whose reset is pending. A node of an earlier release has none.
+// Survey reads every record and every claim whose reset is pending.
 func Survey(ctx context.Context, c *client.Client, options ...client.ReadOption) (views []registry.DomainView, _ error) {
 	rows, err := List(ctx, c, options...)
-	if client.CodeOf(err) == "method_not_found" {
-		return nil, nil
-	}
 	if err != nil {
 		return nil, err
 	}

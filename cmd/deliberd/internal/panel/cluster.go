@@ -14,7 +14,6 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/keyrequest"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -48,13 +47,13 @@ func (c *Cluster) Use(_ context.Context, do func(*Cluster) error) error { return
 func (*Cluster) Prepare(context.Context) error { return nil }
 
 // mayOpen refuses a domain in which the asker cannot open rounds.
-func mayOpen(ctx context.Context, me *client.Client, version uint64, domain string) error {
+func mayOpen(ctx context.Context, me *client.Client, domain string) error {
 	if domain == "" {
 		return nil
 	}
 	who, err := client.Query(ctx, me, registry.QueryGet, registry.GetParams{ID: me.Me().ID})
 	var d registry.DomainView
-	if err == nil && version >= feature.Authority {
+	if err == nil {
 		d, err = client.Query(ctx, me, registry.QueryDomain, registry.DomainParams{Domain: domain})
 	}
 	const fix = "choose another --domain"

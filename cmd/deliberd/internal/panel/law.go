@@ -9,7 +9,6 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/constitution"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 	"github.com/deliberd/deliberd/registry"
@@ -29,7 +28,7 @@ func (p *Panel) studyLaw(ctx context.Context, me *client.Client, q Question) err
 		return err
 	}
 	reviews := slices.ContainsFunc(law.Named, func(f constitution.Fact) bool { return f.Name == "human_review" })
-	if reviews && asker.Kind == machine.Operator && p.terms.version >= feature.Authority {
+	if reviews && asker.Kind == machine.Operator {
 		p.tell("The constitution may require a review, which %s cannot give in its own round; "+
 			"to be the reviewer, ask as one of your agents", asker.ID)
 	}
@@ -45,7 +44,7 @@ func (p *Panel) studyLaw(ctx context.Context, me *client.Client, q Question) err
 
 // ratedDomain is the round's domain, or else the task's if it is unclaimed and the asker may use it.
 func (p *Panel) ratedDomain(ctx context.Context, me *client.Client, asker registry.View, q Question) (string, error) {
-	if p.rules.Domain != "" || p.terms.version < feature.TaskDomain {
+	if p.rules.Domain != "" {
 		return p.rules.Domain, nil
 	}
 	var task map[string]any

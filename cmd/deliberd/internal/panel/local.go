@@ -59,7 +59,7 @@ func (l Local) Prepare(ctx context.Context) error {
 	defer unlock()
 	_, err = node.LoadGenesis(l.nodeDir())
 	if r, ok := machine.IsRefusal(err); ok && r.Code == node.CodeNotFounded {
-		return l.found(fsm.Version)
+		return l.found()
 	}
 	if err == nil {
 		_, err = client.ReadIdentity(l.askerFile())
@@ -68,7 +68,7 @@ func (l Local) Prepare(ctx context.Context) error {
 }
 
 // found writes the genesis last, so the next call completes a founding that was interrupted.
-func (l Local) found(version uint64) error {
+func (l Local) found() error {
 	me, err := ensureIdentity(l.askerFile(), asker)
 	if err != nil {
 		return err
@@ -79,7 +79,7 @@ func (l Local) found(version uint64) error {
 	}
 	g := membership.Genesis{
 		V: membership.GenesisVersion, Name: "deliberd ask", Params: membership.DefaultParameters(),
-		CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), Nonce: membership.Nonce(version, []byte(rand.Text())),
+		CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), Nonce: membership.Nonce(fsm.Version, []byte(rand.Text())),
 		Operators: []membership.Operator{{ID: me.ID, JWK: me.PublicJWK()}},
 		Voters:    []membership.Voter{{Node: keys.ID(), Operator: me.ID, PBFTKey: keys.PBFT.Public().X(), AttestKey: keys.Attest}},
 	}
@@ -122,17 +122,6 @@ func (l Local) Use(ctx context.Context, do func(*Cluster) error) (err error) {
 	return do(&Cluster{
 		Asker: client.IdentityOf(n.Cluster(), me.ID, me.Key()), Keys: l.Dir, Patience: l.Patience, private: true,
 		Dial: func(as *client.Identity) (*client.Client, error) { return client.New([]string{n.URL()}, client.As(as)) },
-	})
-}
-
-// upgrade switches a local node that an earlier release has founded, once the node has announced its new build.
-func (c *Cluster) upgrade(ctx context.Context, me *client.Client, version uint64) error {
-	return poll(ctx, c.Patience, func(ctx context.Context) (bool, error) {
-		_, _, err := client.Do(ctx, me, membership.KindUpgrade, membership.Upgrade{Version: version})
-		if client.CodeOf(err) == membership.CodeVersionUnknown {
-			return false, nil
-		}
-		return true, err
 	})
 }
 

@@ -47,11 +47,6 @@ func (p *Panel) prepare(ctx context.Context, q Question, at Venue) (seated *Pane
 	}
 	err = asAsker(ctx, at, func(ctx context.Context, c *Cluster, me *client.Client) error {
 		t, err := termsOf(ctx, me)
-		if err == nil && c.private && t.version < feature.Merit && p.needsMerit() {
-			p.tell("Upgrading %s to state-machine version %d; its track records are kept", c.Keys, feature.Merit)
-			t.version = feature.Merit
-			err = c.upgrade(ctx, me, t.version)
-		}
 		if err != nil {
 			return err
 		}
@@ -60,7 +55,7 @@ func (p *Panel) prepare(ctx context.Context, q Question, at Venue) (seated *Pane
 		if err != nil {
 			return err
 		}
-		if err := mayOpen(ctx, me, t.version, p.rules.Domain); err != nil {
+		if err := mayOpen(ctx, me, p.rules.Domain); err != nil {
 			return err
 		}
 		if _, err := c.enroll(ctx, me, p.agents(), round.Evaluators, round.Domain); err != nil {
@@ -72,11 +67,6 @@ func (p *Panel) prepare(ctx context.Context, q Question, at Venue) (seated *Pane
 		return seated.foresee(ctx, me, q, round)
 	})
 	return seated, err
-}
-
-// needsMerit reports whether the panel's method needs that version. An upgrade locks earlier releases out of the directory.
-func (p *Panel) needsMerit() bool {
-	return p.rules.Method == "" || p.rules.Method == deliberatic.Merit || p.rules.Method == deliberatic.Specification
 }
 
 // under is the panel with a method: its own, the constitution's, or else the best that the terms permit.
@@ -98,18 +88,8 @@ func (p *Panel) under(t terms) *Panel {
 
 // try is the round that the panel would open, or the refusal that it would get.
 func (p *Panel) try(q Question) (*deliberatic.Round, error) {
-	const upgrade = "have the operators run `deliberd upgrade`, or ask without the cluster by adding --dir DIR"
-	r, version, open := p.rules, p.terms.version, p.openBody(q, nil, choice{})
+	r, open := p.rules, p.openBody(q, nil, choice{})
 	switch {
-	case version < feature.SharedWeight:
-		return nil, machine.Refuse(machine.CodeOutOfRange, upgrade,
-			"the cluster runs state-machine version %d, and a panel needs version 2", version)
-	case version < feature.OneVote && r.Influence == deliberatic.OneVote:
-		return nil, machine.Refuse(machine.CodeOutOfRange, upgrade,
-			"the cluster runs state-machine version %d, and one-vote needs version 3", version)
-	case version < feature.Merit && r.Measure != "":
-		return nil, machine.Refuse(machine.CodeOutOfRange, upgrade,
-			"the cluster runs state-machine version %d, and --measure needs version 5", version)
 	case r.Measure != "" && r.Method != deliberatic.Merit:
 		return nil, machine.Refuse(CodeBadPanel, "leave out --measure, or "+allowMerit,
 			"a measurement counts only under the method merit, and this round would use %s", r.Method)
@@ -120,7 +100,7 @@ func (p *Panel) try(q Question) (*deliberatic.Round, error) {
 	if r.ReviewDissent || r.reviews() && (r.Debate > 0 || q.open()) { // see [Rules.possibleDoubts]
 		open.OnRejected = deliberatic.EndHuman
 	}
-	round, err := open.Under(version, p.terms.law)
+	round, err := open.Under(p.terms.version, p.terms.law)
 	return round, advised(err)
 }
 
@@ -150,7 +130,7 @@ func (p *Panel) Check() error { return p.check(Question{Text: "?"}) }
 
 // check finds what any cluster would refuse.
 func (p *Panel) check(q Question) error {
-	p = p.under(terms{version: feature.Merit, asker: asker})
+	p = p.under(terms{version: feature.Latest, asker: asker})
 	shape, err := schema.In(reflect.TypeFor[deliberatic.OpenBody]())
 	if err != nil {
 		return err

@@ -11,7 +11,6 @@ import (
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
-	"github.com/deliberd/deliberd/machine"
 )
 
 // ruled runs a test under a constitution, with less patience than one window of a quorum block takes.
@@ -145,27 +144,6 @@ func wantVotesUnder(t *testing.T, rule string, votes int) {
 			if r.Turnout.Answered != votes {
 				t.Errorf("in %q: %s", b.rules.Domain, show(r))
 			}
-		}
-	})
-}
-
-func TestOnlyAPrivateClusterOfAnEarlierReleaseIsUpgraded(t *testing.T) {
-	t.Parallel()
-	b := newBench(t, modeltest.Models{"amy": quotes("4", "2+2"), "ben": quotes("5", "2+2")})
-	b.question.Context = []Document{{Text: "2+2=4"}}
-	b.must(makeDir(b.at.(Local).nodeDir(), ""))
-	b.must(b.at.(Local).found(4))
-	b.running(func(c *Cluster) {
-		c.private, b.rules.Measure = false, "echo 4"
-		b.wantRefusal(machine.CodeOutOfRange, "upgrade", "amy")
-		b.rules.Measure = ""
-		old := b.ask("amy", "ben")
-		_, err := Report(t.Context(), c, old.Round, Outcome{Answers: []string{"4"}}, b.proofs)
-		b.must(err)
-		c.private = true
-		r := b.ask("amy", "ben")
-		if b.wantVerdict(r, "4"); old.Method != deliberatic.TrackRecord || r.Method != deliberatic.Merit {
-			t.Errorf("the methods are %s and %s", old.Method, r.Method)
 		}
 	})
 }

@@ -11,8 +11,6 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/sso"
-	"github.com/deliberd/deliberd/internal/base/feature"
-	"github.com/deliberd/deliberd/machine"
 )
 
 type app struct{ *cli.App }
@@ -70,11 +68,6 @@ Running it again changes nothing, unless the device has been revoked.
 }
 
 func (a *app) setUp(ctx context.Context, operator *client.Client, cfg sso.Config, file string) error {
-	if has, err := operator.Supports(ctx, feature.Authority); err != nil {
-		return err
-	} else if !has {
-		return machine.Refuse(sso.CodeSetup, "run `deliberd upgrade 4`", "single sign-on needs state-machine version 4")
-	}
 	dial := func(me *client.Identity) (*client.Client, error) { return a.DialTo(a.Cfg.Node, true, client.As(me)) }
 	installed, err := sso.SetUp(ctx, operator, dial, cfg.Data)
 	if err != nil {

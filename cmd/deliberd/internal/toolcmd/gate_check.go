@@ -14,7 +14,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/gate/policy"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/service/approvers"
@@ -127,7 +126,6 @@ type electorate struct {
 	found    []string // problems of the rule that is being checked
 	warnings []string
 	answers  map[string]any // by query, since many rules name the same approvers
-	speaks   uint64         // the state-machine version, once it is known
 }
 
 func (e *electorate) report(wrong bool, format string, args ...any) {
@@ -155,7 +153,6 @@ func (e *electorate) problems(r *policy.Rule) []string {
 	e.checkDemands(r, d)
 	e.checkGrant(r, d)
 	e.checkClaim(r, d)
-	e.report(*r.Takeover && e.version() < feature.Takeover, "takeover needs state-machine version %d, and the cluster has an older one", feature.Takeover)
 	return e.found
 }
 
@@ -165,7 +162,7 @@ func (e *electorate) checkNamed(r *policy.Rule) {
 	for _, id := range r.Deciders() {
 		who := e.principal(id)
 		votes := r.Agora != nil && slices.Contains(r.Agora.Voters, id) && !slices.Contains(r.Agora.Vetoers, id)
-		if votes && who.ID != "" && !who.Active && e.version() >= feature.Authority {
+		if votes && who.ID != "" && !who.Active {
 			revoked = append(revoked, id)
 			continue
 		}
@@ -187,14 +184,13 @@ func (e *electorate) checkNamed(r *policy.Rule) {
 func (e *electorate) checkHolders(r *policy.Rule) {
 	switch {
 	case r.Agora != nil && r.Agora.Domain != "":
-		others, all := e.holders(r.Agora.Domain, "")
+		others := e.holders(r.Agora.Domain, "")
 		e.report(others < r.Agora.Approvals, "it needs %d approvals, and %d can vote in %s", r.Agora.Approvals, others, r.Agora.Domain)
-		e.report(r.Agora.Approvals <= all/2 && e.version() < feature.ApprovalRecords, "below state-machine version 3, Agora needs more than half of the %d grant holders in %s, not %d", all, r.Agora.Domain, r.Agora.Approvals)
 	case r.ACP != nil && r.ACP.Human:
-		humans, _ := e.holders(r.ACP.Domain, machine.Human)
+		humans := e.holders(r.ACP.Domain, machine.Human)
 		e.report(humans == 0, "no human holds a grant with authority in %s", r.ACP.Domain)
 	case r.ACP != nil:
-		others, _ := e.holders(r.ACP.Domain, "")
+		others := e.holders(r.ACP.Domain, "")
 		e.report(others < r.ACP.Quorum, "it needs %d responses, and %d can respond in %s", r.ACP.Quorum, others, r.ACP.Domain)
 	case r.Deliberatic != nil && len(r.Deliberatic.Participants) > 0 && r.Deliberatic.Domain != "":
 		counting := e.counting(r.Deliberatic.Domain, r.Deliberatic.Participants)
@@ -202,7 +198,7 @@ func (e *electorate) checkHolders(r *policy.Rule) {
 			e.report(!slices.Contains(counting, id), "%s has no authority in %s", id, r.Deliberatic.Domain)
 		}
 	case r.Deliberatic != nil && len(r.Deliberatic.Participants) == 0:
-		others, _ := e.holders(r.Deliberatic.Domain, "")
+		others := e.holders(r.Deliberatic.Domain, "")
 		e.report(others < deliberatic.DefaultMinimum, "a round needs %d participants, and %d can take part in %s", deliberatic.DefaultMinimum, others, r.Deliberatic.Domain)
 	}
 }
@@ -228,17 +224,10 @@ func (e *electorate) principal(id string) registry.View {
 	return lookUp(e, registry.QueryGet, registry.GetParams{ID: id})
 }
 
-func (e *electorate) version() uint64 {
-	if e.speaks == 0 && e.err == nil {
-		e.speaks, e.err = e.client.Version(e.ctx)
-	}
-	return e.speaks
-}
-
-// holders counts the active principals with a grant in a domain: those who count as approvers, and all.
-func (e *electorate) holders(domain string, kind machine.PrincipalKind) (others, all uint64) {
+// holders counts the active principals with a grant in a domain who count as approvers.
+func (e *electorate) holders(domain string, kind machine.PrincipalKind) uint64 {
 	ids := e.active(registry.ListParams{Domain: domain, Kind: kind})
-	return uint64(len(e.counting(domain, ids))), uint64(len(ids))
+	return uint64(len(e.counting(domain, ids)))
 }
 
 // active lists the active principals that match.

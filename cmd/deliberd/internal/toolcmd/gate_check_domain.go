@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/gate/policy"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
@@ -14,7 +13,7 @@ import (
 
 // domain is what governs a domain. Its Claim is empty outside every claim.
 func (e *electorate) domain(name string) registry.DomainView {
-	if name == "" || e.version() < feature.Authority {
+	if name == "" {
 		return registry.DomainView{}
 	}
 	return lookUp(e, registry.QueryDomain, registry.DomainParams{Domain: name})
@@ -34,13 +33,9 @@ func (e *electorate) checkClaim(r *policy.Rule, d registry.DomainView) {
 	if who := e.principal(e.client.Me().ID); who.Active {
 		owner = who.Operator
 	}
-	upgrade := ""
-	if e.version() < feature.Authority {
-		upgrade = "after `deliberd upgrade 4`, "
-	}
-	e.warn("nobody has claimed %s, so each of the %d operators can add approvers there; %sclaim it with "+
-		"`echo '{domain: %[1]s, owners: [%[4]s]}' > domain.yaml && deliberd domain set domain.yaml --as %[4]s`",
-		r.Domain(), len(operators), upgrade, owner)
+	e.warn("nobody has claimed %s, so each of the %d operators can add approvers there; claim it with "+
+		"`echo '{domain: %[1]s, owners: [%[3]s]}' > domain.yaml && deliberd domain set domain.yaml --as %[3]s`",
+		r.Domain(), len(operators), owner)
 }
 
 // checkDemands compares what a policy's rule demands of a proof with the domain's record.

@@ -21,11 +21,9 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/invitation"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/service/policycache"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/input"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -142,9 +140,6 @@ func (s *setup) enterTeam(cmd *cobra.Command) (unlock func(), err error) {
 	}
 	if inv != nil {
 		if err = s.enrolAgent(cmd.Context(), *inv); err == nil {
-			err = s.Call(cmd, needTeams) // a link's key cannot ask this
-		}
-		if err == nil {
 			err = s.saveTeam()
 		}
 	}
@@ -155,16 +150,6 @@ func (s *setup) enterTeam(cmd *cobra.Command) (unlock func(), err error) {
 		unlock()
 	}
 	return unlock, err
-}
-
-// needTeams refuses a cluster whose version has neither owners nor policies.
-func needTeams(ctx context.Context, c *client.Client) error {
-	if has, err := c.Supports(ctx, feature.Authority); has || err != nil {
-		return err
-	}
-	return machine.Refuse(machine.CodeMalformed,
-		"have the operator run `deliberd upgrade 4`, and then run this command again; no hook has been installed",
-		"joining a team needs state-machine version 4")
 }
 
 func (s *setup) findOwner(ctx context.Context, c *client.Client) error {

@@ -16,9 +16,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/gate/policy"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
-	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -153,9 +151,6 @@ func (s *setup) enrol(cmd *cobra.Command, p *policy.Policy) (link clustercmd.Sig
 	const orLocal = "; or add --dir DIR to use a local node instead of the configured cluster"
 	err = s.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
 		link, err = s.enrolBoth(ctx, c, p)
-		if outdated.Refusal(ctx, c, err, feature.SecondaryKeys) {
-			return cli.Advise(err, "the setup needs state-machine version 2: run this build on every node"+orLocal)
-		}
 		return err
 	})
 	switch code := client.CodeOf(err); {
@@ -275,13 +270,9 @@ func (s *setup) enrolBoth(ctx context.Context, operator *client.Client, p *polic
 	if s.local && s.keep != keptInFile && s.operatorKey() == keptInFile { // later setups then need no operator
 		domains = []string{allTools}
 	}
-	owners, err := operator.Supports(ctx, feature.Authority)
-	if err != nil {
-		return clustercmd.SignInLink{}, err
-	}
 	person, agent := registry.Register{ID: s.person, Kind: machine.Human}, registry.Register{ID: s.o.key, Kind: machine.Agent}
 	var scopes []string
-	if owners && s.local {
+	if s.local {
 		agent.Owner = s.person
 		if s.keep == keptInBrowser && s.operatorKey() == keptInFile { // the operator's key is about to be deleted
 			scopes, s.scoped = []string{clustercmd.ScopePeople, clustercmd.ScopeUpgrade}, true

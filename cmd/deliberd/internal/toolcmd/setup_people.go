@@ -11,7 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -71,13 +71,14 @@ func (s *setup) hasPerson(cmd *cobra.Command, domain string) (there bool, _ erro
 			there = true
 			return nil
 		}
-		if scoped, err := c.Supports(ctx, feature.Authority); scoped || err != nil {
+		if lacksScope, err := clustercmd.PredatesScope(ctx, c, clustercmd.ScopePeople); !lacksScope {
 			return err
 		}
 		return &client.Error{
-			Code:    client.CodeNoIdentity,
-			Message: "the local node cannot register " + s.person + ": its keys are only in a browser, which adds nobody before version 4",
-			Fix:     "leave out --person, or start a new cluster with `deliberd hook install AGENT --reset`",
+			Code: client.CodeNoIdentity,
+			Message: "the local node cannot register " + s.person +
+				": its keys are only in a browser that was signed in without the power to add people",
+			Fix: "leave out --person, or start a new cluster with `deliberd hook install AGENT --reset`",
 		}
 	})
 	return there, err

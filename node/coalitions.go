@@ -14,7 +14,6 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/service/seats"
@@ -30,7 +29,6 @@ type hostingCore interface {
 	Settled(context.Context) error
 	CatchUpAttested(context.Context) error
 	Committee() (machine.Committee, error)
-	FinalVersion() (uint64, error)
 	Query(ctx context.Context, name, principal string, params json.RawMessage, stale bool) (json.RawMessage, error)
 	Act(ctx context.Context, kind string, body any) (json.RawMessage, error)
 	Verify(machine.Signature) error
@@ -130,11 +128,6 @@ func (h *coalitionHost) keepCoalitions() {
 	h.runEvery(250*time.Millisecond, h.service.Agree)
 	h.runEvery(250*time.Millisecond, h.service.Judge)
 	h.runEvery(time.Second, h.service.Duties)
-}
-
-func (h *coalitionHost) replicatesSeats() (bool, error) {
-	version, err := h.core.FinalVersion()
-	return version >= feature.HostedSeats, err
 }
 
 // openAPI makes the host's HTTP handlers.

@@ -21,7 +21,7 @@ func mountOAuth(
 		PublicURL: m.cfg.PublicURL, Log: m.log,
 		Coalitions: oauth.Coalitions{
 			Host: c.host.service, Seats: c.seats, Rooms: c.rooms, Join: members.TakeSeat,
-			Read: c.host.read, CatchUp: c.host.core.CatchUpAttested, Replicates: c.host.replicatesSeats,
+			Read: c.host.read, CatchUp: c.host.core.CatchUpAttested,
 		},
 	})
 }

@@ -39,8 +39,7 @@ func openRooms(m mount, h *coalitionHost, seated *seats.Service) (_ *room.Servic
 	c := m.cfg.Rooms
 	cfg := room.Config{
 		Host: h.service, Seats: seated, Read: h.read, CatchUp: h.core.CatchUpAttested, Act: h.core.Act,
-		Replicates: h.replicatesSeats,
-		Version:    h.core.FinalVersion, Push: outbound.Policy{Networks: m.cfg.WebhookNetworks, Secure: true},
+		Push:   outbound.Policy{Networks: m.cfg.WebhookNetworks, Secure: true},
 		Leads:  h.core.Leads,
 		Budget: cmp.Or(c.Budget, 1), Price: cmp.Or(c.Price, 10), ImagePrice: cmp.Or(c.ImagePrice, 0.1),
 		OnCall: m.onCall, Log: m.log,

@@ -54,7 +54,7 @@ func mountHosted(m mount, c coalitionServices, tokens *hosted.Store) (*coalition
 		Config:       coalitions.Config{Search: search, Record: served.Record},
 		Host:         hostWithRooms{served, c.rooms},
 		Authenticate: served.Authenticate, Tokens: tokens, Seats: seats.RefTo(c.seats),
-		Replicates: c.host.replicatesSeats, OnCall: m.onCall, Log: m.log,
+		OnCall: m.onCall, Log: m.log,
 	}), nil
 }
 

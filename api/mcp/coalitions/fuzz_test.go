@@ -11,12 +11,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// Limit lowers how many guests there may be, in all and of one Coalition.
-func (g *Guests) Limit(most, each int) *Guests {
-	g.most, g.each = most, each
-	return g
-}
-
 // unreadable is a store whose slots cannot be listed, so no call gets to a disk or a host.
 type unreadable struct{ folders }
 

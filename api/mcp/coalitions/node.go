@@ -21,6 +21,16 @@ import (
 // Seats refers to the hosted seats in a cluster's replicated state. Package node makes one.
 type Seats = seats.Ref
 
+// guestPrefix begins the name of a token that a node has issued to a guest under state-machine version 1, and may still
+// store. The Coalition's id follows.
+const guestPrefix = "guest/"
+
+// Host is what a [Node] asks of the Coalition host.
+type Host interface {
+	// Ended reports whether a Coalition is dissolved.
+	Ended(coalitionID string) (bool, error)
+}
+
 // NodeConfig makes a [Node].
 type NodeConfig struct {
 	Config // its Account is not used
@@ -29,26 +39,22 @@ type NodeConfig struct {
 	Authenticate func(ctx context.Context, token string) (a2a.Caller, error)
 	Tokens       *hosted.Store
 	Seats        Seats
-	// Replicates reports whether the cluster's state-machine version has hosted seats.
-	// Until it has, new seats stay on the node that admits them.
-	Replicates func() (bool, error)
-	OnCall     func(path, code string) // hears of each call under /v1/agent
-	Log        *slog.Logger
+	OnCall       func(path, code string) // hears of each call under /v1/agent
+	Log          *slog.Logger
 }
 
 // Node serves the hosted members of one node: their admission, their MCP tools and /v1/agent.
 type Node struct {
-	cfg    NodeConfig
-	calls  *service
-	seats  *seats.Service
-	guests *Guests
+	cfg   NodeConfig
+	calls *service
+	seats *seats.Service
 	// waiting bounds the requests under /v1/agent, which queue for their token's turn.
 	waiting *api.Gate
 }
 
 // NewNode makes the part of one node.
 func NewNode(cfg NodeConfig) *Node {
-	n := &Node{cfg: cfg, seats: seats.Of(cfg.Seats), guests: NewGuests(cfg.Host, cfg.Tokens), waiting: api.NewGate("requests of hosted members", 1024, 32, 32)}
+	n := &Node{cfg: cfg, seats: seats.Of(cfg.Seats), waiting: api.NewGate("requests of hosted members", 1024, 32, 32)}
 	cfg.Account = func(p *mcp.Participant) Account { return n.account(p.Hosted) }
 	n.calls = newService(cfg.Config)
 	n.calls.vaults, n.calls.ended, n.calls.views = n.seats.Private, cfg.Host.Ended, n.packViews
@@ -72,11 +78,6 @@ func (n *Node) Toolset() mcp.Toolset { return n.calls.toolset() }
 // Redeem trades an invitation that comes without an agent card for a viewer token.
 // With an idempotency key, the same request gets the same token at any node.
 func (n *Node) Redeem(ctx context.Context, r a2a.Redemption) (a2a.Admission, error) {
-	if replicates, err := n.cfg.Replicates(); err != nil {
-		return a2a.Admission{}, err
-	} else if !replicates {
-		return n.guests.Redeem(ctx, r)
-	}
 	var secret []byte
 	if r.Key != "" {
 		secret = []byte(r.Key + "\x00" + r.Invitation + r.Code)

@@ -49,11 +49,11 @@ func (c *call) answerRoom(ctx context.Context, in roomAnswerArgs) (overview, err
 	out, err := c.myView(ctx, viewArgs{CoalitionID: in.CoalitionID})
 	if err == nil && out.OwnKeys && len(answer.Times) > 0 && len(out.Room.You.Times) == 0 {
 		err = machine.Refuse("not_open", "tell the others your times with say; your offers count",
-			"the room has not taken your times: they have changed, or it is from before state-machine version 4")
+			"the room has not taken your times: they have changed, or the room was opened before state-machine version 4")
 	}
 	if err == nil && in.Brings != nil && out.Room != nil && !brings(out.Room, *in.Brings) {
 		err = machine.Refuse("not_open", "ask the organizer with say; the rest of your answer counts",
-			"the room has not taken your companions: it is full, or it is from before state-machine version 5")
+			"the room has not taken your companions: it is full, or it was opened before state-machine version 5")
 	}
 	return out, err
 }
@@ -83,8 +83,6 @@ func (c *call) draftAnswer(s *seat, in roomAnswerArgs) (roomview.Answer, error) 
 		return a, machine.Refuse("not_open", "use accept_charter and make_offer", "this Coalition is no room")
 	case s.view.Ended != "":
 		return a, refuse(coalition.StageMismatch, "the room has ended")
-	case !room.Choices && (in.OnlyChosen != nil || in.Brings != nil):
-		return a, machine.Refuse("not_open", "leave them out", "only_chosen and brings need state-machine version 5")
 	}
 	a.Jobs = withTaken(room, in)
 	if a.Share == nil {
@@ -167,8 +165,5 @@ func (c *call) sendAnswer(ctx context.Context, shown *seat, a roomview.Answer) e
 	ctx, cancel := context.WithTimeout(ctx, callTime)
 	defer cancel()
 	_, err := c.rooms.Answer(ctx, shown.Coalition(), shown.Participant(), a)
-	if !c.rooms.CountsIn() {
-		return advise(err, "not_open", "use accept_charter and make_offer until the cluster is upgraded")
-	}
 	return err
 }

@@ -53,7 +53,7 @@ func (c *call) consentForm(s *seat, q member.Question) (form elicit.Form) {
 
 // countMeInBox is nil where the room cannot sign for the person.
 func (c *call) countMeInBox(room *roomview.Overview) *elicit.Box {
-	if !c.roomActs() || !c.rooms.CountsIn() {
+	if !c.roomActs() {
 		return nil
 	}
 	return &elicit.Box{

@@ -101,42 +101,10 @@ func fullName(ctx context.Context, c *client.Client, id string) (string, error) 
 		return id, nil
 	}
 	view, err := client.Query(ctx, c, agora.QueryGet, agora.GetParams{RoundID: id})
-	r, refused := client.AsError(err)
-	switch {
-	case refused && r.Code == agora.CodeAmbiguousID:
+	if r, refused := client.AsError(err); refused && r.Code == agora.CodeAmbiguousID {
 		return "", machine.Refuse(codeAmbiguous, nameInFull, "%s", r.Message)
-	case refused && r.Code == machine.CodeNotFound:
-		return searchName(ctx, c, id)
 	}
 	return view.RoundID, err
 }
 
 const nameInFull = "name the round as PROPOSER/ID"
-
-// searchName is [fullName] for state-machine version 1, which has no index of ids.
-func searchName(ctx context.Context, c *client.Client, id string) (string, error) {
-	const pages, pageSize = 20, 500
-	var found []string
-	params := agora.ListParams{Limit: pageSize}
-	for range pages {
-		page, err := client.Query(ctx, c, agora.QueryList, params)
-		if err != nil {
-			return "", err
-		}
-		for _, row := range page.Rounds {
-			if row.RoundID == row.ProposerID+"/"+id {
-				found = append(found, row.RoundID)
-			}
-		}
-		switch params.After = page.Next; {
-		case len(found) > 1:
-			return "", machine.Refuse(codeAmbiguous, nameInFull, "there are rounds %q and %q", found[0], found[1])
-		case page.Next != "":
-		case len(found) == 0:
-			return "", machine.Refuse(machine.CodeNotFound, "agora.list shows the rounds", "there is no round %.128q", id)
-		default:
-			return found[0], nil
-		}
-	}
-	return "", machine.Refuse(codeAmbiguous, nameInFull, "among more than %d rounds none is looked for by its id alone", pages*pageSize)
-}

@@ -21,7 +21,7 @@ type Overview struct {
 	// Limit is the most people who can come, with their companions; 0 is no limit. Free is how many more fit.
 	Limit int `json:"limit,omitempty"`
 	Free  int `json:"free,omitempty"`
-	// Choices says that the cluster has state-machine version 5, which some fields of requests need.
+	// Choices is always true. The MCP server of release 0.6.0 sends only_chosen and brings only if it is.
 	Choices bool `json:"choices,omitempty"`
 	// Digest changes with the title, the note, the time, the place, the charter or who does what. See [Agreement].
 	Digest string `json:"digest"`

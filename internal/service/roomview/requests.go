@@ -11,8 +11,6 @@ type Rooms interface {
 	Answer(ctx context.Context, coalitionID, participant string, a Answer) (*Overview, error)
 	Agree(ctx context.Context, coalitionID, participant string, a Agreement) (*Overview, error)
 	Introduce(ctx context.Context, coalitionID, participant, name string) error
-	// CountsIn reports whether the cluster's state-machine version has count_me_in.
-	CountsIn() bool
 }
 
 // Answer is the body of POST /v1/room/answer: all that a guest says, in one request. What it leaves

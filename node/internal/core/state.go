@@ -89,15 +89,3 @@ func (n *Core) Committee() (c machine.Committee, err error) {
 	c.Members = slices.Clone(c.Members)
 	return c, err
 }
-
-// FinalVersion is the state-machine version of the final state.
-func (n *Core) FinalVersion() (version uint64, err error) {
-	if err := n.CheckServing(); err != nil {
-		return 0, err
-	}
-	err = n.store.ViewFinal(func(tx machine.Tx) error {
-		version, err = n.fsm.Version(tx)
-		return err
-	})
-	return version, err
-}

@@ -67,7 +67,7 @@ func (s *Server) lookUp(r *http.Request) (any, error) {
 		err = s.guesses.Charge(r, codesPerHour)
 	}
 	if err == nil {
-		err = s.cfg.Coalitions.checkHosting()
+		err = s.cfg.Coalitions.Seats.CheckVoter()
 	}
 	if err != nil {
 		return nil, err

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"net/http"
 
-	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
@@ -31,20 +30,8 @@ type Coalitions struct {
 	Read func(func(host.Reader) error) error
 	// CatchUp returns once this node has what the cluster had when it was called.
 	CatchUp func(context.Context) error
-	// Replicates reports whether the cluster's state-machine version has hosted seats.
-	Replicates func() (bool, error)
 	// Join sends the coalition.join of a redeemed seat.
 	Join func(ctx context.Context, viewerToken, coalitionID string, roles []string) error
-}
-
-// checkHosting refuses at a node that cannot sign for a hosted seat.
-func (c Coalitions) checkHosting() error {
-	replicates, err := c.Replicates()
-	if err == nil && !replicates {
-		return machine.Refuse(api.CodeNotReady, "ask the operator to finish the cluster's upgrade",
-			"joining with OAuth needs state-machine version 2")
-	}
-	return cmp.Or(err, c.Seats.CheckVoter())
 }
 
 func (c Coalitions) viewer(token string) seats.Viewer {
@@ -126,7 +113,7 @@ func (s *Server) checkGrantable(ctx context.Context, held heldSeat) error {
 			"this room or Coalition has ended")
 	}
 	_, err := s.displacedBy(ctx, held.ref)
-	return cmp.Or(s.cfg.Coalitions.checkHosting(), err)
+	return cmp.Or(s.cfg.Coalitions.Seats.CheckVoter(), err)
 }
 
 // revokeSeat disconnects a seat's clients. The person keeps the seat.

@@ -52,10 +52,6 @@ func (c *caller) checkAnswer(in roomview.Answer) error {
 	switch {
 	case c.me.kind != kindPerson && c.me.kind != kindAgent:
 		return notYours("a person in the room")
-	case !c.upgraded && c.me.kind == kindAgent:
-		return errNotUpgraded
-	case !c.choices && (in.OnlyChosen != nil || in.Brings != nil):
-		return errNoChoices
 	case in.Charter > c.charter.Revision:
 		return machine.Refuse(string(coalition.StaleSubject), "use the revision from you.signs", "the charter has no such revision")
 	}
@@ -148,7 +144,7 @@ func (c *caller) answerJobs(ctx context.Context, in roomview.Answer) error {
 			continue
 		}
 		wish := document{Job: 1, NeedID: places[0].NeedID, Want: want}
-		if want == wishTake && c.upgraded {
+		if want == wishTake {
 			for _, n := range places {
 				wish.Needs = append(wish.Needs, n.NeedID)
 			}
@@ -172,9 +168,6 @@ func (c *caller) answerTimes(ctx context.Context, in roomview.Answer) error {
 // answerTerms counts a person in for the jobs that this answer takes, and unless they can no longer
 // come, for those that they had agreed to and still have.
 func (c *caller) answerTerms(ctx context.Context, in roomview.Answer) error {
-	if !c.upgraded {
-		return nil
-	}
 	timeless := len(c.slots) == 0 && len(in.Times) == 0
 	if err := c.refresh(ctx); err != nil { // the log's order has decided who gets which place
 		return err
@@ -206,15 +199,7 @@ func (c *caller) stateTerms(ctx context.Context, t terms) error {
 }
 
 func (c *caller) completeAnswer(ctx context.Context, _ roomview.Answer) error {
-	if c.upgraded {
-		_, err := c.submit(ctx, c.me.id, newID(), everybody, document{RSVP: 1}.observe())
-		return err
-	}
-	open := slices.DeleteFunc(c.unanswered(c.me), func(id string) bool { return id == questionTimes })
-	_, err := c.submit(ctx, c.me.id, newID(), self, document{Brief: 1, Questions: open, Status: statusSkipped}.observe())
-	if err == nil && c.me.out() {
-		_, err = c.submit(ctx, c.me.id, newID(), everybody, document{Rejoin: 1}.observe())
-	}
+	_, err := c.submit(ctx, c.me.id, newID(), everybody, document{RSVP: 1}.observe())
 	return err
 }
 
@@ -227,10 +212,8 @@ func (c *caller) agree(ctx context.Context, in roomview.Agreement) (*roomview.Ov
 	case in.Digest != shown.Digest:
 		return nil, machine.Refuse(string(coalition.StaleSubject), "look at it again; nothing was signed", "the plan has changed")
 	}
-	if c.upgraded {
-		if err := c.stateTerms(ctx, c.termsOf(shown, in.CountMeIn)); err != nil {
-			return nil, err
-		}
+	if err := c.stateTerms(ctx, c.termsOf(shown, in.CountMeIn)); err != nil {
+		return nil, err
 	}
 	for _, request := range c.signable(c.me, c.now) {
 		if err := c.sign(ctx, c.me, request); err != nil {

@@ -170,8 +170,6 @@ func (m *member) silent() bool { return !m.replied() || m.kind == kindAgent && m
 
 func (c *caller) proceed(ctx context.Context, helpers bool) (any, error) {
 	switch {
-	case !c.upgraded:
-		return nil, errNotUpgraded
 	case c.me.silent():
 		return nil, notOpen("send your own answer first", "you have not answered")
 	case !slices.ContainsFunc(c.deciders(), func(id string) bool { return !c.member(id).silent() }):

@@ -97,8 +97,8 @@ type Sent struct {
 // Packs is the response of the public GET /v1/packs.
 type Packs struct {
 	Packs    []Pack `json:"packs"`
-	Upgraded bool   `json:"upgraded"` // as in [View]
-	Choices  bool   `json:"choices"`  // the cluster has state-machine version 5
+	Upgraded bool   `json:"upgraded"` // always true
+	Choices  bool   `json:"choices"`  // always true
 }
 
 // Pack is an installed pack.

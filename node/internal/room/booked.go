@@ -79,7 +79,7 @@ func (s *snapshot) shownHold(d *device, n *need) *hold {
 func (r *room) spanFor(d *device, n *need) (_ mint.Dated, found bool) {
 	if at := r.timeOf(n); at != nil {
 		span, obstacle := d.try(*at, d.state(), r.now)
-		return span, obstacle == "" && !r.awaitsUpgrade(d, n, span)
+		return span, obstacle == ""
 	}
 	var rejected []time.Time // they were held, and a change has asked for another time
 	for _, h := range d.holds {
@@ -91,7 +91,7 @@ func (r *room) spanFor(d *device, n *need) (_ mint.Dated, found bool) {
 	local := Slot{Start: r.charter.Deadline}
 	for _, at := range slices.Concat(r.commonSlots(), r.slots) {
 		span, obstacle := d.try(at, d.state(), r.now)
-		if obstacle == "" && !r.awaitsUpgrade(d, n, span) && !slices.ContainsFunc(rejected, span.From.Equal) {
+		if obstacle == "" && !slices.ContainsFunc(rejected, span.From.Equal) {
 			return span, true
 		}
 		local = at
@@ -167,10 +167,7 @@ func (s *snapshot) whyNot(d *device, n *need, at Slot, now time.Time) string {
 			staying = append(staying, h.Hold)
 		}
 	}
-	span, obstacle := d.try(at, staying, now)
-	if obstacle == "" && s.awaitsUpgrade(d, n, span) {
-		return "it can hold several slots once the operator has finished the cluster's upgrade"
-	}
+	_, obstacle := d.try(at, staying, now)
 	if obstacle == "" {
 		return ""
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -209,14 +208,6 @@ func (r *room) question(m *member, id string) (Question, error) {
 	return all[i], nil
 }
 
-// lenient also takes the ids of the six slots that release 7a5c163 suggested for every goal. They match no time.
-func (s *snapshot) lenient(q Question) Question {
-	for i := len(s.slots); i < maxSlots && q.Kind == "slots" && !s.retimed && !s.suggested; i++ {
-		q.Options = append(q.Options, Option{ID: fmt.Sprint("s", i+1)})
-	}
-	return q
-}
-
 // brief stores an answer in the vault. The log learns only that the question is no longer open.
 func (c *caller) brief(ctx context.Context, in BriefRequest) (any, error) {
 	ids, status, changes := []string{in.QuestionID}, statusSkipped, seats.Values{vaultKey(in.QuestionID): json.RawMessage("null")}
@@ -231,7 +222,7 @@ func (c *caller) brief(ctx context.Context, in BriefRequest) (any, error) {
 	q, err := c.question(c.me, ids[0])
 	if err == nil && !in.Skip {
 		status = statusAnswered
-		changes[vaultKey(q.ID)], err = c.lenient(q).check(in.Value)
+		changes[vaultKey(q.ID)], err = q.check(in.Value)
 	}
 	drops := q.ID == questionTimes && status == statusAnswered && c.me.answers[q.ID] != "" && !c.absent(c.me, c.hosted.Peek()) && c.absent(c.me, changes)
 	if changes[keyTimes] != nil {

@@ -30,9 +30,6 @@ func (c *caller) setPlace(ctx context.Context, in PlaceRequest) (any, error) {
 	if err := c.checkOwner(); err != nil {
 		return nil, err
 	}
-	if !c.upgraded {
-		return nil, errNotUpgraded
-	}
 	place, err := coalitionstart.CheckPlace(in.Place)
 	if err != nil {
 		return nil, err
@@ -47,8 +44,6 @@ func (c *caller) setPhone(ctx context.Context, in PhoneRequest) (any, error) {
 		return !unicode.In(r, unicode.Nd, unicode.Pd) && !strings.ContainsRune("+＋()（）/. x#", r)
 	}
 	switch {
-	case !c.upgraded:
-		return nil, errNotUpgraded
 	case phone == "":
 	case utf8.RuneCountInString(phone) > maxPhone || strings.ContainsFunc(phone, foreign) || !strings.ContainsFunc(phone, unicode.IsDigit):
 		return nil, machine.Refuse(machine.CodeMalformed, "write it like +1 202 555 0123", "this is not a phone number")

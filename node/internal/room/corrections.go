@@ -50,9 +50,6 @@ func (c *caller) retitle(ctx context.Context, in TitleRequest) (any, error) {
 	if err := c.checkOwner(); err != nil {
 		return nil, err
 	}
-	if !c.choices {
-		return nil, errNoChoices
-	}
 	title, err := coalitionstart.CheckTitle(in.Title)
 	if err != nil {
 		return nil, err
@@ -64,8 +61,6 @@ func (c *caller) rename(ctx context.Context, in NameRequest) (any, error) {
 	m := c.member(cmp.Or(in.Seat, c.me.id))
 	name, err := displayName(in.Name)
 	switch {
-	case !c.choices:
-		return nil, errNoChoices
 	case m == nil || m.left:
 		return nil, machine.Refuse(machine.CodeNotFound, "use a seat from room.seats", "nobody has the seat %.64q", in.Seat)
 	case !c.mayRename(c.me, m):

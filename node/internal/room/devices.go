@@ -14,7 +14,6 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/mintconfig"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
@@ -92,8 +91,8 @@ func (c *caller) mint(ctx context.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if config, err = c.forCluster(config, string(fields["time_zone"])); err != nil {
-		return nil, err
+	if config.Template == mintconfig.Resource { // one without a time zone gets its owner's
+		config.TimeZone = cmp.Or(config.TimeZone, string(fields["time_zone"]))
 	}
 	if _, err := c.rolesFor(config); err != nil {
 		return nil, err
@@ -107,22 +106,6 @@ func (c *caller) mint(ctx context.Context) (any, error) {
 		_, err = c.submit(ctx, c.me.id, id, everybody, d.observe())
 	}
 	return out, unlessTaken(err)
-}
-
-// forCluster gives a resource without a time zone its owner's. During an upgrade it refuses the keys that an older
-// node cannot read, since that node would overlook the thing and give its seat to the next.
-func (c *caller) forCluster(config mintconfig.Config, zone string) (mintconfig.Config, error) {
-	version, err := c.cfg.Version()
-	bounded := slices.ContainsFunc(config.Fields, func(f mintconfig.Field) bool { return f.Lower != nil })
-	switch {
-	case err != nil:
-	case version < feature.RoomCalendars && (bounded || config.TimeZone != ""):
-		err = notOpen("leave them out, or ask the operator to finish the cluster's upgrade",
-			"time_zone and lower_threshold need state-machine version %d", feature.RoomCalendars)
-	case version >= feature.RoomCalendars && config.Template == mintconfig.Resource:
-		config.TimeZone = cmp.Or(config.TimeZone, zone)
-	}
-	return config, err
 }
 
 // rolesFor is the role in which a resource joins a room that is bound to a pack. Others need none.

@@ -51,7 +51,6 @@ func (s *Service) Run(ctx context.Context) {
 	tick, stop := idle.Ticker(ctx, leadCheck)
 	defer stop()
 	for ctx.Err() == nil {
-		s.checkVersion()
 		s.driver.take() // a new leader looks at every room anyway
 		if s.cfg.Leads() {
 			s.lead(ctx, tick)

@@ -48,7 +48,6 @@ func (s *Service) Describe(r host.Reader, id, participant string, memo *any) (su
 		vault = seat.Peek()
 	}
 	view := snap.describe(m, vault, timeOf(r.Now))
-	view.Upgraded = s.upgraded.Load()
 	view.Model = s.cfg.Model != nil && snap.charter.Budget != nil
 	view.Voice, view.Photo = s.cfg.offeredInputs(r, id, snap.charter)
 	if view.Keeping, err = keepingOf(r, id); err != nil {

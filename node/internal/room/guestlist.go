@@ -165,8 +165,6 @@ func (c *caller) setLimit(ctx context.Context, in LimitRequest) (any, error) {
 	switch err := c.checkOwner(); {
 	case err != nil:
 		return nil, err
-	case !c.choices:
-		return nil, errNoChoices
 	case in.Limit == nil:
 		return nil, machine.Refuse(machine.CodeMalformed, "send a number, or 0 for no limit", "the body has no limit")
 	}

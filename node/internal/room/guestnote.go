@@ -43,8 +43,6 @@ func (c *caller) correctNote(ctx context.Context, in NoteRequest) (any, error) {
 	switch err := c.checkOwner(); {
 	case err != nil:
 		return nil, err
-	case !c.choices:
-		return nil, errNoChoices
 	case in.Note == nil:
 		return nil, machine.Refuse(machine.CodeMalformed, `send a string, or "" for no note`, "the body has no note")
 	}

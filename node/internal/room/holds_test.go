@@ -28,8 +28,7 @@ func workshop(status lifecycle.Status, assignee string, more ...*event) (*agenda
 	s := replayed(events...)
 	s.tasks = taskState{byID: map[string]lifecycle.Task{"n": {ID: "n", Status: status, Assignee: assignee}}, offers: map[string][]lifecycle.Offer{}}
 	s.needs[0].Window = coalition.Window{Start: "2030-01-01T00:00:00Z", End: "2030-01-09T00:00:00Z"}
-	r := &room{snapshot: s, now: at("05T08:00"), upgraded: true}
-	s.clusterUpgraded = func() bool { return r.upgraded }
+	r := &room{snapshot: s, now: at("05T08:00")}
 	return &agenda{room: r}, s.minted[0], s.needs[0]
 }
 
@@ -85,20 +84,17 @@ func TestAResourceCoversTheEventOrTheRoomSaysWhatIsFree(t *testing.T) {
 func TestAHoldOfAReleaseStandsUntilItCanBeReplaced(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		until, now, hold  string
-		upgrading, stands bool
-		moved             uint64
+		until, now, hold string
+		stands           bool
+		moved            uint64
 	}{
-		"it covers the event":        {until: "07T11:00", stands: true},
-		"it can be replaced":         {},
-		"during the upgrade":         {upgrading: true, stands: true},
-		"unconfirmed, during it":     {hold: mint.Held, upgrading: true, stands: true},
-		"unconfirmed, after it":      {hold: mint.Held, until: "07T13:00"},
-		"the resource closes":        {until: "07T13:00", stands: true},
-		"the event has begun":        {now: "07T10:30", stands: true},
-		"the event is over":          {now: "08T10:00", stands: true},
-		"the event has moved":        {until: "07T13:00", moved: 50},
-		"an older leader cancels it": {until: "07T11:00", upgrading: true, moved: 50},
+		"it covers the event": {until: "07T11:00", stands: true},
+		"it can be replaced":  {},
+		"it is unconfirmed":   {hold: mint.Held, until: "07T13:00"},
+		"the resource closes": {until: "07T13:00", stands: true},
+		"the event has begun": {now: "07T10:30", stands: true},
+		"the event is over":   {now: "08T10:00", stands: true},
+		"the event has moved": {until: "07T13:00", moved: 50},
 	} {
 		for _, status := range []lifecycle.Status{lifecycle.StatusProposed, lifecycle.StatusDone} {
 			if c.hold == mint.Held && status == lifecycle.StatusDone {
@@ -106,7 +102,7 @@ func TestAHoldOfAReleaseStandsUntilItCanBeReplaced(t *testing.T) {
 			}
 			a, d, n := workshop(status, "device-1", held(cmp.Or(c.hold, mint.Confirmed)))
 			a.takesPlace("07T10:00", cmp.Or(c.until, "07T12:00"))
-			a.upgraded, a.moved, a.now = !c.upgrading, c.moved, at(cmp.Or(c.now, "05T08:00"))
+			a.moved, a.now = c.moved, at(cmp.Or(c.now, "05T08:00"))
 			a.tasks.consents = map[string][]lifecycle.Subject{"p1": {{Tasks: []string{"n"}}}}
 			n.committer, n.planned = d.seat, d.seat
 			n.proposal = &proposal{event: n.event, basis: 99, disclosed: map[string]bool{d.seat: true}}
@@ -126,17 +122,13 @@ func TestAHoldOfAReleaseStandsUntilItCanBeReplaced(t *testing.T) {
 	}
 }
 
-func TestSlotsThatAnOlderLeaderWouldBookTwiceAwaitTheUpgrade(t *testing.T) {
+func TestAResourceThatServesTwoJobsCanHoldSeveralSlots(t *testing.T) {
 	t.Parallel()
-	for _, upgraded := range []bool{false, true} {
-		other := &event{from: "host", body: coalition.Need{NeedID: "m", Requirements: []string{"Bench"}}}
-		a, d, n := workshop(lifecycle.StatusOpen, "", other)
-		a.takesPlace("07T10:00", "07T12:00")
-		a.upgraded = upgraded
-		notes := fmt.Sprint(a.bookingNotes(a.now))
-		if _, found := a.spanFor(d, n); found != upgraded || strings.Contains(notes, "upgrade") == upgraded {
-			t.Errorf("upgraded: %v, found: %v, notes %s", upgraded, found, notes)
-		}
+	other := &event{from: "host", body: coalition.Need{NeedID: "m", Requirements: []string{"Bench"}}}
+	a, d, n := workshop(lifecycle.StatusOpen, "", other)
+	a.takesPlace("07T10:00", "07T12:00")
+	if _, found := a.spanFor(d, n); !found {
+		t.Errorf("no span is found; notes %s", a.bookingNotes(a.now))
 	}
 }
 
@@ -164,18 +156,6 @@ func TestALateResourceReopensOnlyAJobThatItCanTakeAndNobodyAskedFor(t *testing.T
 		n.wishes["p2"] = c.wish
 		if a.keepBookings(); len(a.steps) != c.steps {
 			t.Errorf("%+v: %d steps", c, len(a.steps))
-		}
-	}
-}
-
-func TestAnUpgradingClusterMintsOnlyWhatEveryNodeReads(t *testing.T) {
-	t.Parallel()
-	for version, want := range map[uint64]string{3: " not_open", 4: "Asia/Tokyo "} {
-		c := &caller{room: &room{cfg: &Config{Version: func() (uint64, error) { return version, nil }}}}
-		config, _ := c.forCluster(mintconfig.Config{Template: mintconfig.Resource}, "Asia/Tokyo")
-		_, err := c.forCluster(mintconfig.Config{Fields: []mintconfig.Field{{Lower: new(0.0)}}}, "")
-		if got := config.TimeZone + " " + codeOf(err); got != want {
-			t.Errorf("version %d: %q", version, got)
 		}
 	}
 }

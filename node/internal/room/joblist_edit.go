@@ -18,9 +18,6 @@ func (c *caller) editJobs(ctx context.Context, in NewJobRequest) (any, error) {
 		return nil, err
 	}
 	titleOnly := in == NewJobRequest{Title: in.Title}
-	if !titleOnly && !c.upgraded {
-		return nil, errNotUpgraded
-	}
 	old := c.job(in.JobID)
 	if (in.JobID != "" || in.Remove) && (old == nil || !old.visibleTo(anybody)) {
 		return nil, noSuchJob(in.JobID)
@@ -37,10 +34,6 @@ func (c *caller) editJobs(ctx context.Context, in NewJobRequest) (any, error) {
 	}
 	if err := c.checkJobFits(old, work); err != nil {
 		return nil, err
-	}
-	if !c.upgraded {
-		need := c.newNeed(work.Title)
-		return NewJob{NeedID: need.NeedID, JobID: need.NeedID}, c.publishNeed(ctx, need)
 	}
 	return c.describeJob(ctx, in.JobID, work)
 }

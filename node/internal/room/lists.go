@@ -11,7 +11,7 @@ import (
 
 func (h *routes) packs(ctx context.Context, _ request) (any, error) {
 	all, err := h.installed(ctx)
-	out := Packs{Packs: []Pack{}, Upgraded: h.checkVersion(), Choices: h.hasChoices()}
+	out := Packs{Packs: []Pack{}, Upgraded: true, Choices: true}
 	for _, d := range all {
 		p := Pack{Name: d.Name, Version: d.Version, Needs: []string{}, Examples: []string{}}
 		for _, role := range d.Roles {

@@ -30,8 +30,8 @@ type settings struct {
 	JobsListed bool    `json:"jobs_listed,omitempty"` // the owner gave the jobs, which may be none
 	OpenEnded  bool    `json:"open_ended,omitempty"`
 	Limit      int     `json:"limit,omitempty"`    // the first limit on the head count
-	Upgraded   bool    `json:"upgraded,omitempty"` // it opened under [feature.RoomAnswers] or later
-	Choices    bool    `json:"choices,omitempty"`  // likewise, [feature.RoomChoices]
+	Upgraded   bool    `json:"upgraded,omitempty"` // false in rooms that opened below state-machine version 4
+	Choices    bool    `json:"choices,omitempty"`  // false in rooms that opened below version 5
 	// Of a standing room: when the host begins and ends it.
 	Begins time.Time `json:"begins,omitzero"`
 	Ends   time.Time `json:"ends,omitzero"`
@@ -66,12 +66,6 @@ func displayName(text string) (string, error) {
 
 // Prepare implements [genesis.Room]: it caps the room's model spend.
 func (s *Service) Prepare(p *coalitionstart.Plan, ownerName string) error {
-	if (p.Jobs != nil || p.Place != "" || p.OpenEnded) && !s.checkVersion() {
-		return errNotUpgraded
-	}
-	if p.Limit > 0 && !s.hasChoices() {
-		return errNoChoices
-	}
 	if s.cfg.Model != nil || s.cfg.ImageModel != nil || s.cfg.VoiceModel != nil {
 		p.Charter.Budget = &coalition.Budget{Amount: uint64(math.Round(s.cfg.Budget * 100)), Currency: "USD"}
 	}
@@ -79,11 +73,8 @@ func (s *Service) Prepare(p *coalitionstart.Plan, ownerName string) error {
 	return err
 }
 
-// Open implements [genesis.Room]. Under state-machine version 1 the Coalition stays an ordinary one.
+// Open implements [genesis.Room].
 func (s *Service) Open(ctx context.Context, d coalitionstart.Draft, p coalitionstart.Plan, started coalitionstart.Started, ownerName string) error {
-	if replicates, err := s.cfg.Replicates(); err != nil || !replicates {
-		return err
-	}
 	if p.Times != nil {
 		return s.open(ctx, p, started, ownerName, settings{Slots: new(schedule).slotsFor(p.Times), Stated: true})
 	}
@@ -105,8 +96,8 @@ func (s *Service) open(ctx context.Context, p coalitionstart.Plan, started coali
 		set.Seats = append(set.Seats, place(seat))
 	}
 	set.Needs, set.Title = len(p.Needs), p.Title
-	set.JobsListed, set.OpenEnded, set.Upgraded = p.Jobs != nil, p.OpenEnded, s.checkVersion()
-	set.Choices, set.Limit = s.hasChoices(), p.Limit
+	set.JobsListed, set.OpenEnded, set.Limit = p.Jobs != nil, p.OpenEnded, p.Limit
+	set.Upgraded, set.Choices = true, true
 	for _, j := range p.Jobs {
 		set.Needs += j.Places
 	}
@@ -123,7 +114,7 @@ func (s *Service) open(ctx context.Context, p coalitionstart.Plan, started coali
 		hidden.Invitations[i.Participant] = i.Invitation
 	}
 	record := host.OpenRoom{Coalition: id, Settings: canon.MustMarshal(set), Standing: !set.Ends.IsZero()}
-	record.LateGuests = !record.Standing && !p.NoLateGuests && set.Upgraded
+	record.LateGuests = !record.Standing && !p.NoLateGuests
 	if record.SeatKey, record.Secrets, err = s.cfg.Seats.Seal(ctx, id, hidden); err != nil {
 		return err
 	}

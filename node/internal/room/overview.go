@@ -20,7 +20,7 @@ func (s *snapshot) overview(m *member, vault seats.Values, now time.Time) *roomv
 	o := &roomview.Overview{
 		Title: s.title(), Place: s.place, State: s.progress(now, awaited), When: shownTime(s.eventTime(now)),
 		Times: []roomview.Time{}, People: []roomview.Person{}, Jobs: s.shownJobs(m), Notes: []string{},
-		Choices: s.clusterChoices != nil && s.clusterChoices(), Limit: s.guests.limit, Free: s.guests.free(),
+		Choices: true, Limit: s.guests.limit, Free: s.guests.free(),
 		GuestNote: s.guestNote(),
 	}
 	for _, slot := range s.slots {

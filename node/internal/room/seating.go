@@ -8,7 +8,6 @@ import (
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/internal/service/seats"
 	"github.com/deliberd/deliberd/machine"
@@ -48,22 +47,10 @@ func (h *routes) leave(ctx context.Context, r request) (any, error) {
 	return struct{}{}, seat.Release(ctx)
 }
 
-// checkSeating refuses unless the caller may change who has access.
-func (c *caller) checkSeating() error {
-	if err := c.checkOwner(); err != nil {
-		return err
-	}
-	version, err := c.cfg.Version()
-	if err == nil && version < feature.Seating {
-		return notOpen("ask the operator to finish the cluster's upgrade, or end the room and start another", "this needs state-machine version %d, and the cluster is at version %d", feature.Seating, version)
-	}
-	return err
-}
-
 // guest is the member whose seat the owner wants to change.
 func (c *caller) guest(seat string) (*member, error) {
 	m := c.member(seat)
-	switch err := c.checkSeating(); {
+	switch err := c.checkOwner(); {
 	case err != nil:
 		return nil, err
 	case m == nil:
@@ -120,7 +107,7 @@ func (c *caller) reissue(ctx context.Context, in SeatRequest) (any, error) {
 }
 
 func (c *caller) replaceCode(ctx context.Context, _ struct{}) (any, error) {
-	if err := c.checkSeating(); err != nil {
+	if err := c.checkOwner(); err != nil {
 		return nil, err
 	}
 	c.secrets.Code = seats.NewCode()

@@ -32,13 +32,11 @@ var (
 // room is a running room at one moment, with the means to act in it.
 type room struct {
 	*snapshot
-	service  *Service
-	upgraded bool // see [feature.RoomAnswers]
-	choices  bool // see [feature.RoomChoices]
-	cfg      *Config
-	unfit    *keyed.LRU[string, bool] // the service's
-	secrets  secrets
-	now      time.Time
+	service *Service
+	cfg     *Config
+	unfit   *keyed.LRU[string, bool] // the service's
+	secrets secrets
+	now     time.Time
 }
 
 const codeNotOpen = "not_open"
@@ -66,8 +64,6 @@ func (s *Service) load(ctx context.Context, id string) (*room, error) {
 	case r.head.Ended:
 		return nil, notOpen("read the room's log, or start another room", "the room has ended")
 	}
-	r.upgraded = s.checkVersion()
-	r.choices = s.choices.Load()
 	return r, s.cfg.Seats.Unseal(ctx, id, sealed.SeatKey, sealed.Secrets, &r.secrets)
 }
 

@@ -5,14 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
-	"sync/atomic"
 	"time"
 
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/service/seats"
@@ -45,10 +43,6 @@ type Config struct {
 	// Act orders an action of the node's own and waits until Read shows it.
 	Act   func(ctx context.Context, kind string, body any) (json.RawMessage, error)
 	Leads func() bool
-	// Replicates reports whether the cluster's state-machine version has rooms.
-	Replicates func() (bool, error)
-	// Version is the cluster's state-machine version.
-	Version func() (uint64, error)
 	// Push says where notifications may be sent.
 	Push outbound.Policy
 	// Search returns a JSON list of {title, url, snippet}; nil: there is no web search.
@@ -81,8 +75,6 @@ type Service struct {
 	cache  *keyed.LRU[string, *snapshot]
 	unfit  *keyed.LRU[string, bool] // ids of steps that a byte limit has refused
 	driver driver
-	// What [Service.checkVersion] has last found, for code that runs inside a read of the state.
-	upgraded, choices atomic.Bool
 }
 
 // New makes a service, which drives rooms once [Service.Run] is called.
@@ -91,26 +83,6 @@ func New(cfg Config) *Service {
 	unfit := keyed.NewLRU[string, bool](maxUnfit)
 	return &Service{cfg: cfg, unfit: unfit, cache: cache, driver: driver{dirty: map[string]bool{}, wake: make(chan struct{}, 1)}}
 }
-
-var errNotUpgraded = notOpen("ask the operator to finish the cluster's upgrade",
-	"this needs state-machine version %d", feature.RoomAnswers)
-
-var errNoChoices = notOpen("ask the operator to finish the cluster's upgrade",
-	"this needs state-machine version %d", feature.RoomChoices)
-
-// checkVersion reports whether the cluster has reached [feature.RoomAnswers].
-func (s *Service) checkVersion() bool {
-	if !s.choices.Load() {
-		if version, err := s.cfg.Version(); err == nil && version >= feature.RoomAnswers {
-			s.upgraded.Store(true)
-			s.choices.CompareAndSwap(false, version >= feature.RoomChoices)
-		}
-	}
-	return s.upgraded.Load()
-}
-
-// hasChoices reports whether the cluster has reached [feature.RoomChoices].
-func (s *Service) hasChoices() bool { return s.checkVersion() && s.choices.Load() }
 
 // codeOf is the code of a refusal by the state machine or by the Coalition's rules; otherwise "".
 func codeOf(err error) string {

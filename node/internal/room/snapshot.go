@@ -35,9 +35,6 @@ func (e *event) public() bool { return e.scope.Audience == coalition.Everybody &
 
 // snapshot is a room at one length of its log. It is never changed, and holds nothing from a vault.
 type snapshot struct {
-	clusterUpgraded func() bool // an upgrade adds no event, so it can change
-	clusterChoices  func() bool
-
 	id       string
 	head     host.Head
 	record   *host.OpenRoom
@@ -78,8 +75,7 @@ func (s *Service) snapshot(r host.Reader, id string) (*snapshot, error) {
 	if head.Size < old.head.Size || head.Size == old.head.Size && !stale {
 		return old, nil
 	}
-	next := &snapshot{clusterUpgraded: s.upgraded.Load, id: id, head: *head, record: old.record, settings: old.settings, pack: old.pack, catalog: old.catalog, events: slices.Clip(old.events), bytes: old.bytes, tasks: old.tasks}
-	next.clusterChoices = s.choices.Load
+	next := &snapshot{id: id, head: *head, record: old.record, settings: old.settings, pack: old.pack, catalog: old.catalog, events: slices.Clip(old.events), bytes: old.bytes, tasks: old.tasks}
 	err = r.Log(id, coalition.HostParticipant, old.head.Size, func(d host.Delivery) (bool, error) {
 		e := eventOf(d.Message, old.catalog)
 		next.events, next.bytes = append(next.events, e), next.bytes+len(d.Message.Payload)

@@ -29,7 +29,7 @@ type StandingConfig struct {
 func (s *Service) keepStanding(ctx context.Context) {
 	for wait := time.Second; ctx.Err() == nil; pause(ctx, nil, wait) {
 		record, err := s.standingRecord()
-		if replicates, _ := s.cfg.Replicates(); err == nil && record == nil && replicates {
+		if err == nil && record == nil {
 			err = s.openStanding(ctx)
 		}
 		if err == nil || ctx.Err() != nil {

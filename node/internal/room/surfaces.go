@@ -69,9 +69,6 @@ func (s *Service) Introduce(ctx context.Context, id, participant, name string) e
 	return c.introduce(ctx, participant, name)
 }
 
-// CountsIn reports whether the cluster's state-machine version has count_me_in.
-func (s *Service) CountsIn() bool { return s.checkVersion() }
-
 func (s *Service) callerAt(ctx context.Context, id, participant string) (*caller, error) {
 	c := &caller{room: &room{snapshot: &snapshot{id: id}, service: s, cfg: &s.cfg}, me: &member{id: participant}}
 	return c, c.refresh(ctx)

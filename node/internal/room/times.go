@@ -289,5 +289,5 @@ func (c *caller) setTimes(ctx context.Context, in TimesRequest) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.state(ctx, everybody, document{Schedule: 1, Times: times, Choose: in.Choose, Keeps: c.upgraded})
+	return c.state(ctx, everybody, document{Schedule: 1, Times: times, Choose: in.Choose, Keeps: true})
 }

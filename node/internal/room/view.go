@@ -56,7 +56,6 @@ type View struct {
 	Overview   *roomview.Overview         `json:"overview"`
 	OpenEnded  bool                       `json:"open_ended"` // the number of people is not known
 	MayMint    bool                       `json:"may_mint"`   // the viewer can add a device or a resource
-	Upgraded   bool                       `json:"upgraded"`   // the cluster has state-machine version 4
 	Mine       Mine                       `json:"mine"`
 }
 

@@ -21,7 +21,7 @@ const (
 // history is a team that has made 10,000 calls a week up to end, in batches of a size. The oldest
 // call is the only one that has failed.
 func history(b *testing.B, calls, batch int, end time.Time) *team {
-	m := newTeam(b, 4)
+	m := newTeam(b)
 	for i := range developers {
 		m.join(fmt.Sprint("dev", i))
 	}

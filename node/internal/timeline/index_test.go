@@ -10,7 +10,7 @@ import (
 // Each decision adds several leaves, so one can end in one block and have its summary in the next.
 func TestEachDecisionAppearsOnceInALogOfSeveralBlocks(t *testing.T) {
 	t.Parallel()
-	m := newTeam(t, 4)
+	m := newTeam(t)
 	m.join("kim", "lee")
 	const rounds = 520
 	inParallel(m, 32, func(worker int) error {

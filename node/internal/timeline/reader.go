@@ -2,7 +2,6 @@ package timeline
 
 import (
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -29,7 +28,7 @@ func NewReader(f *fsm.FSM, tx machine.Tx, principal, kid string) (*Reader, error
 
 // MayRead is [fsm.FSM.MayRead], and also admits the reader to the activity of those whom it oversees.
 func (r *Reader) MayRead(rec fsm.Record) (bool, error) {
-	if rec.Restricted && r.ctx.Version >= feature.Activity {
+	if rec.Restricted {
 		if may, err := r.oversees(r.Overseen(eventOf(rec))); may || err != nil {
 			return may, err
 		}

@@ -18,7 +18,6 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
-	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/proof"
 	"github.com/deliberd/deliberd/registry"
@@ -34,9 +33,9 @@ type team struct {
 	clients map[string]*client.Client
 }
 
-func newTeam(t testing.TB, version uint64) *team {
+func newTeam(t testing.TB) *team {
 	dir := t.TempDir()
-	c := testcluster.Start(t, embedded.Config{Dir: dir, Tune: func(_ int, cfg *node.Config) { cfg.Speaks = version }})
+	c := testcluster.Start(t, embedded.Config{Dir: dir})
 	m := &team{TB: t, cluster: c, dir: dir, clients: map[string]*client.Client{}}
 	m.connect("op", c.Operator())
 	return m

@@ -25,7 +25,7 @@ var calls = activity.Filter{Kind: activity.KindCall}
 
 func TestABatchIsForThoseWhoOverseeItsAgent(t *testing.T) {
 	t.Parallel()
-	m := newTeam(t, 4)
+	m := newTeam(t)
 	m.join("kim", "lee")
 	m.device("lead", "lee", true)
 	m.device("phone", "lee", false)
@@ -61,7 +61,7 @@ func TestABatchIsForThoseWhoOverseeItsAgent(t *testing.T) {
 
 func TestARowCannotPoseOrHide(t *testing.T) {
 	t.Parallel()
-	m := newTeam(t, 4)
+	m := newTeam(t)
 	m.join("kim")
 	since := machine.Stamp(time.Now().Add(-time.Hour).UnixMilli())
 	past, future := row("rm\u202e", "shop", "approved"), row("curl", "shop", "allowed")
@@ -75,7 +75,7 @@ func TestARowCannotPoseOrHide(t *testing.T) {
 
 func TestGapsAreShownAndRepeatsRefused(t *testing.T) {
 	t.Parallel()
-	m := newTeam(t, 4)
+	m := newTeam(t)
 	m.join("kim")
 	l, ls := m.laptop("kim-laptop"), row("ls", "shop", "allowed")
 	repeat := *l
@@ -109,7 +109,7 @@ func TestGapsAreShownAndRepeatsRefused(t *testing.T) {
 
 func TestPagesAreCompleteAndStableWhileBatchesArrive(t *testing.T) {
 	t.Parallel()
-	m := newTeam(t, 4)
+	m := newTeam(t)
 	m.join("kim", "lee")
 	random := rand.New(rand.NewPCG(1, 2))
 	pick := func(from ...string) string { return from[random.IntN(len(from))] }
@@ -188,7 +188,7 @@ func (m *team) askOwner(agent string, held object) (proposal string) {
 
 func TestALeadReadsAndProvesALineOfEachClassifiedCall(t *testing.T) {
 	t.Parallel()
-	m := newTeam(t, 4)
+	m := newTeam(t)
 	m.join("kim", "lee")
 	m.device("lead", "lee", true)
 	id := m.askOwner("kim-laptop", object{"agent": "codex", "root": "/home/kim/fix", "project": "shop", "run": "monday"})
@@ -214,7 +214,7 @@ func TestALeadReadsAndProvesALineOfEachClassifiedCall(t *testing.T) {
 
 func TestOtherDecisionsHaveATitleAndAnOwner(t *testing.T) {
 	t.Parallel()
-	m := newTeam(t, 4)
+	m := newTeam(t)
 	m.join("kim", "lee")
 	m.do("kim-laptop", "agora.propose", object{
 		"id": "friday", "action": object{"title": "Release on Friday"}, "voters": []string{"lee"}, "approvals": 1,
@@ -225,7 +225,7 @@ func TestOtherDecisionsHaveATitleAndAnOwner(t *testing.T) {
 
 func TestAdministrativeEventsSayWhoHasActed(t *testing.T) {
 	t.Parallel()
-	m := newTeam(t, 4)
+	m := newTeam(t)
 	m.join("kim", "lee")
 	m.device("lead", "lee", true)
 	m.do("lead", "registry.grant", object{"principal": "kim", "pattern": "team.*", "authority": 1, "trust": 0.5})
@@ -236,21 +236,6 @@ func TestAdministrativeEventsSayWhoHasActed(t *testing.T) {
 		"admin lee  []: Granted kim authority 1 and trust 0.5 in team.*")
 	m.want("lee-laptop", activity.Filter{Search: "the agent lee"},
 		"admin "+m.cluster.Operator().ID+"  []: Registered the agent lee-laptop, owned by lee")
-}
-
-func TestVersion3ShowsWhatItHas(t *testing.T) {
-	t.Parallel()
-	m := newTeam(t, 3)
-	m.register("kim", machine.Human, "")
-	m.register("gate", machine.Agent, "")
-	id := m.askOwner("gate", nil)
-	m.want("kim", activity.Filter{Kind: activity.KindDecision}, "decision gate approved [kim]: Tool call "+id+" in tools")
-	m.want("kim", activity.Filter{Search: "checkout"}, "standing gate standing [kim]: npm test -- --grep checkout")
-	m.want("op", activity.Filter{Actor: "gate"})
-	m.want("op", activity.Filter{Search: "the human"}, "admin   []: Registered the human kim")
-	if err := m.laptop("gate").send(t, row("ls", "shop", "allowed")); client.CodeOf(err) != machine.CodeUnknownKind {
-		t.Errorf("a batch gets %v", err)
-	}
 }
 
 // eventually waits for what the state machine does by time.
@@ -265,7 +250,7 @@ func (m *team) eventually(what string, done func() bool) {
 
 func TestTheTimelineFollowsErasureAndSaysWhatIsArchived(t *testing.T) {
 	t.Parallel()
-	m := newTeam(t, 4)
+	m := newTeam(t)
 	m.join("kim", "lee")
 	m.must(m.laptop("kim-laptop").send(t, row("ls", "shop", "allowed")))
 	m.must(m.laptop("lee-laptop").send(t, row("cat", "shop", "allowed")))

@@ -3,7 +3,6 @@ package integration
 import (
 	"bufio"
 	"bytes"
-	"context"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -17,8 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/api/a2a"
-	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/service/backup"
@@ -344,26 +341,14 @@ func TestAViewerTokenTakesFurtherSeatsAndCanBeRedeemedAgain(t *testing.T) {
 	ada.snapshot().is("snapshot.coalition_id", other.id)
 }
 
-// oneDestination takes every invitation for one to a Coalition.
-type oneDestination struct {
-	lenientHost
-	a2a.Created
-}
-
-func (h oneDestination) Destination(context.Context, a2a.Redemption) (a2a.Created, error) {
-	return h.Created, nil
-}
-
-func TestUnderVersion1AGuestStaysOnItsNode(t *testing.T) {
+// A node may still store such a token from state-machine version 1.
+func TestAGuestsTokenOfOneNodeServesTheSeatThatItWasIssuedFor(t *testing.T) {
 	r := open(t, "ada")
-	i := r.invitation("ada")
-	admitted, err := coalitions.NewNode(coalitions.NodeConfig{
-		Host:   oneDestination{Created: a2a.Created{CoalitionID: r.id, HostCardURL: i.HostCard, HostKey: *i.HostKey}},
-		Tokens: r.cluster.Node(0).Tokens(), Replicates: func() (bool, error) { return false, nil },
-	}).Redeem(t.Context(), a2a.Redemption{Invitation: i.Code})
+	issued, err := r.cluster.Node(0).Tokens().Issue(t.Context(), "guest/"+r.id, nil, 0)
 	check(t, err)
-	ada := viewer{r, r.cluster.URLs()[0], admitted.Token}
-	tools := ada.mcp().joins("ada")
+	ada := viewer{r, r.cluster.URLs()[0], issued.Token}
+	tools := ada.mcp()
+	tools.does("join_coalition", obj{"invite": r.link("ada")})
 	tools.does("join_coalition", obj{"invite": openAt(t, r.cluster, "adele").link("adele")})
 	ada.snapshot().is("snapshot.coalition_id", r.id).has(`"vault":"local"`)
 	ada.gets(200, postAnswer, consent("charter", r.id, 1, "ada"))

@@ -2,7 +2,6 @@ package integration
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -17,7 +16,6 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/api/mcp/elicit"
 	"github.com/deliberd/deliberd/coalition/member"
@@ -181,15 +179,6 @@ func TestAnInvitationWithoutACardBecomesAToken(t *testing.T) {
 	unused.does("leave_coalition", nil)
 	unused.does("list_coalitions", nil).is("coalitions", "[]")
 }
-
-// lenientHost takes every invitation for one to the Coalition "new".
-type lenientHost struct{}
-
-func (lenientHost) Destination(context.Context, a2a.Redemption) (a2a.Created, error) {
-	return a2a.Created{CoalitionID: "new"}, nil
-}
-
-func (lenientHost) Ended(id string) (bool, error) { return id == "ended", nil }
 
 func TestACallerHasABoundedNumberOfSeats(t *testing.T) {
 	r := open(t, "ada", "bob")

@@ -107,14 +107,8 @@ func TestANewCodeReplacesTheOldOneAtEveryNode(t *testing.T) {
 	}
 }
 
-func TestUnderVersion2AMemberCanLeaveAndTheOwnerIsToldToUpgrade(t *testing.T) {
-	s := newSite(t, 1, func(c *node.Config) { c.Speaks = 2 })
-	all := s.dinner(2, inDays(), "car")
-	for path, body := range map[string]object{"remove": {"seat": "p2"}, "reissue": {"seat": "p2"}, "code": {}} {
-		if status, text := s.call(all[0].token, "/v1/room/"+path, body); status != 409 || !strings.Contains(string(text), "version 3") {
-			t.Errorf("%s: %d %s", path, status, text)
-		}
-	}
+func TestAMemberWhoLeavesDoesNotCountAsReissued(t *testing.T) {
+	all := newSite(t, 1, func(*node.Config) {}).dinner(2, inDays(), "car")
 	all[1].post("/v1/room/leave", object{})
 	all[0].until("him leave", func(v room.View) bool { return v.Seats[1].State == "left" && v.Seats[1].Reissued == 0 })
 }

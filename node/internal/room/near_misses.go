@@ -6,8 +6,8 @@ import (
 	"github.com/deliberd/deliberd/internal/service/mint"
 )
 
-// Releases up to 0.4.0 held the one slot that was nearest to an event. People rely on those bookings, and until
-// the cluster is upgraded such a node may lead again.
+// Releases up to 0.4.0 held the one slot that was nearest to an event. Stored rooms have such bookings, and people
+// rely on them.
 
 // nearMiss reports whether a release took a hold for the event's present time, which it does not cover.
 func (s *snapshot) nearMiss(d *device, h *hold) bool {
@@ -16,11 +16,8 @@ func (s *snapshot) nearMiss(d *device, h *hold) bool {
 
 // stands reports whether a hold's time is no reason to cancel it.
 func (r *room) stands(d *device, h *hold) bool {
-	switch {
-	case !r.upgraded && r.moved > h.taken.seq: // an older leader would cancel it, even once it is confirmed
-		return false
-	case r.nearMiss(d, h):
-		return !r.upgraded || h.Status == mint.Confirmed && !r.replaceable(d, h)
+	if r.nearMiss(d, h) {
+		return h.Status == mint.Confirmed && !r.replaceable(d, h)
 	}
 	return r.fits(d, h)
 }
@@ -43,11 +40,4 @@ func (s *snapshot) otherJobs(d *device, n *need) []*need {
 	return slices.DeleteFunc(slices.Clone(s.needs), func(other *need) bool {
 		return other == n || !other.current() || !d.serves(other)
 	})
-}
-
-// awaitsUpgrade reports whether an older leader could give a slot of a span to another job as well.
-// It takes a slot for free unless a hold equals it.
-func (s *snapshot) awaitsUpgrade(d *device, n *need, span mint.Dated) bool {
-	several := span.End-span.Start > d.config.Duration
-	return several && d.config.Limit > 1 && len(s.otherJobs(d, n)) > 0 && !s.clusterUpgraded()
 }

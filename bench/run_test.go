@@ -231,6 +231,7 @@ func withoutOneLink(t *testing.T) embedded.Config {
 }
 
 func TestAStartIsSlowOnlyIfItsOwnLimitHasPassed(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	if _, err := startSubject(t.Context(), withoutOneLink(t), 4*time.Second); !errors.Is(err, errSlowStart) {
 		t.Errorf("with a relayed link: %v", err)

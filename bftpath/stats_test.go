@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/testkit/smalldisk"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/pbft"
 )
 
@@ -22,6 +23,7 @@ func TestTheNumbersShowWhereAnInstanceStands(t *testing.T) {
 }
 
 func TestTheJournalWaitsForRoomOnAFullDisk(t *testing.T) {
+	testmode.E2E(t)
 	disk := smalldisk.Mount(t, 16<<20)
 	j, _, err := openJournal(filepath.Join(disk, "journal"), [32]byte{1}, true)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/gate/transport"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // tamper sees each of the gate's requests to a node, and returns how to change the answer, or nil.
@@ -144,6 +145,7 @@ func TestANodeThatDiesBetweenDecisionAndCallChangesNothing(t *testing.T) {
 
 // .ci/extended installs the server and sets NPM_PREFIX.
 func TestTheGateGuardsTheJavaScriptFilesystemServer(t *testing.T) {
+	testmode.E2E(t)
 	prefix := os.Getenv("NPM_PREFIX")
 	if prefix == "" {
 		t.Skip("NPM_PREFIX names no folder with @modelcontextprotocol/server-filesystem in it")

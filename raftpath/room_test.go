@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/testkit/smalldisk"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -27,6 +28,7 @@ func (x *node) moveTo(disk string) {
 }
 
 func TestANodeWithAFullDiskStepsAsideAndComesBack(t *testing.T) {
+	testmode.E2E(t)
 	disk := smalldisk.Mount(t, 5*store.Reserve)
 	c := newCluster(t, 3, quick)
 	x := c.leader()
@@ -85,6 +87,7 @@ func hand(t *testing.T, l *node) {
 }
 
 func TestASleepingSoleVoterRefusesWritesWhileItsDiskIsFull(t *testing.T) {
+	testmode.E2E(t)
 	disk := smalldisk.Mount(t, 5*store.Reserve)
 	c := newClusterWith(t, 1, quick, func(_ *node, cfg *Config) {
 		cfg.Ticker = func(time.Duration) (<-chan time.Time, func()) { return nil, func() {} }
@@ -111,6 +114,7 @@ func TestASleepingSoleVoterRefusesWritesWhileItsDiskIsFull(t *testing.T) {
 }
 
 func TestOnceNoVoterHasRoomWritesAreRefusedAsDiskFullUntilThereIs(t *testing.T) {
+	testmode.E2E(t)
 	disk := smalldisk.Mount(t, 8*store.Reserve)
 	c := newCluster(t, 3, quick)
 	c.leader().submit("first")
@@ -151,6 +155,7 @@ func TestOnceNoVoterHasRoomWritesAreRefusedAsDiskFullUntilThereIs(t *testing.T) 
 }
 
 func TestAHandOverEndsInTimeWhileAnEntryCannotCommit(t *testing.T) {
+	testmode.E2E(t)
 	disk := smalldisk.Mount(t, 5*store.Reserve)
 	c := newCluster(t, 2, quick)
 	x := c.followers()[0]

@@ -13,7 +13,7 @@ import (
 	"go.uber.org/goleak"
 	"pgregory.net/rapid"
 
-	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -89,6 +89,7 @@ func refused(t *testing.T, err error, code string) {
 }
 
 func TestASecondProcessOnAFolderIsRefused(t *testing.T) {
+	testmode.E2E(t)
 	dir := t.TempDir()
 	other := exec.Command(os.Args[0])
 	other.Env = append(os.Environ(), holdDir+"="+dir)

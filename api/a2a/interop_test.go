@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/coalition/card"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 const (
@@ -58,6 +59,7 @@ func TestAPostedRunInputGetsTheFeedUnderItsOwnIDs(t *testing.T) {
 }
 
 func TestTheJavaScriptClientOfAGUIFollowsAFeed(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	dir := os.Getenv("NPM_PREFIX")
 	if dir == "" {

@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/mcptest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 //lint:file-ignore SA1019 The suite tests logging and sampling, which MCP 2026-07-28 deprecates.
@@ -25,6 +26,7 @@ import (
 // The suite runs against the handler and the door of a node, with the tools that it names.
 // It sends no token, so the test adds one.
 func TestTheJavaScriptConformanceSuitePasses(t *testing.T) {
+	testmode.E2E(t)
 	prefix := os.Getenv("NPM_PREFIX")
 	if prefix == "" {
 		t.Skip("NPM_PREFIX names no folder with @modelcontextprotocol/conformance in it")

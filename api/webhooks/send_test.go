@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/webhook"
 )
 
@@ -52,6 +53,7 @@ func TestAnUnknownCertificateIsAProblemOfItsOwn(t *testing.T) {
 }
 
 func TestTheJavaScriptStandardWebhooksLibraryVerifiesADelivery(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	if os.Getenv("NPM_PREFIX") == "" {
 		t.Skip("set NPM_PREFIX, as .ci/install does")

@@ -25,6 +25,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/cloudevent"
 	"github.com/deliberd/deliberd/internal/sys/idle"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
 )
@@ -475,6 +476,7 @@ func TestALongFailureIsToldAgain(t *testing.T) {
 }
 
 func TestASleepingNodeRetriesAndNotesDeliveries(t *testing.T) {
+	testmode.E2E(t)
 	c, s := newCluster(t), newSink(t, 500, 500, 500, 500, 500)
 	c.add("a", s.URL, webhook.Webhook{})
 	var monitor idle.Monitor

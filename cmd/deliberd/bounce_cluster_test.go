@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/demo"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -92,6 +93,7 @@ func (l bounceLab) read(name string) string {
 }
 
 func TestAReplicatedBounceOutlivesItsLeaderAndEndsAsALocalOneDoes(t *testing.T) {
+	testmode.E2E(t)
 	if ranAlone(t) {
 		return
 	}

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // devLab runs commands against the development cluster in a directory of its own.
@@ -62,6 +63,7 @@ func (l *devLab) ok(args ...string) string {
 }
 
 func TestADetachedClusterIsReadyUntilItIsStoppedAndThenResumes(t *testing.T) {
+	testmode.E2E(t)
 	l := newDevLab(t)
 	code, out, errs := l.detach()
 	for _, want := range []string{"node 1", "/enrol/", "export DELIBERD_CONFIG=", "deliberd dev stop --dir '"} {
@@ -98,6 +100,7 @@ func TestADetachedClusterIsReadyUntilItIsStoppedAndThenResumes(t *testing.T) {
 }
 
 func TestTheDemosProofVerifiesAndItsLeeCanBeRegisteredAgain(t *testing.T) {
+	testmode.E2E(t)
 	l := newDevLab(t)
 	code, text, errs := l.detach("--demo", "--field", "demo.verification.proof")
 	file := filepath.Join(l.dir, "call.proof")
@@ -119,6 +122,7 @@ func TestTheDemosProofVerifiesAndItsLeeCanBeRegisteredAgain(t *testing.T) {
 }
 
 func TestADetachedStartThatFailsSaysWhy(t *testing.T) {
+	testmode.E2E(t)
 	l := newDevLab(t)
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/testkit/codingagent"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // agentDesk is a person with a coding agent, and the filesystem server on their project.
@@ -67,6 +68,7 @@ func (d agentDesk) write(name, answer string) (result string, prompts int, writt
 }
 
 func TestRealCodingAgentsWriteAFileAfterOnlyTheGatesPrompt(t *testing.T) {
+	testmode.E2E(t)
 	if !codingagent.Offline(t) {
 		return
 	}

@@ -247,6 +247,7 @@ func TestRepeatingGateInitKeepsEverythingAndCheckFindsRulesThatNobodyCanApprove(
 
 // .ci/extended installs the packages and sets NPM_PREFIX, and for the long form DELIBERD_BROWSER.
 func TestTheJavaScriptClientRetriesUntilAPersonApprovesAndWritesOnce(t *testing.T) {
+	testmode.E2E(t)
 	if os.Getenv("NPM_PREFIX") == "" {
 		t.Skip("NPM_PREFIX names no directory with the MCP SDK and the filesystem server in it")
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/toolcmd"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/internal/testkit/codingagent"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // hookedAgent is a real coding agent behind the hook, and a person with a real browser or with a key file.
@@ -183,6 +184,7 @@ echo tried
 `
 
 func TestRealCodingAgentsRunAHeldCommandOnlyAfterABrowsersApproval(t *testing.T) {
+	testmode.E2E(t)
 	eachAgent(t, func(t *testing.T, agent codingagent.Agent) {
 		h := newHookedAgent(t, agent)
 		if out, err := h.run("hook", "status"); (err == nil) != (agent.Name == "claude-code") {

@@ -1,3 +1,5 @@
+//go:build e2e
+
 package main
 
 // Real coding agents work in their sandboxes under a team's starting policy. lee owns the agent, and ada is a colleague.

@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/toolcmd"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // hooked is a desk with the hook of one agent, and a project.
@@ -163,6 +164,7 @@ func TestTheHookBlocksOnEveryErrorAndAllowsWithoutANode(t *testing.T) {
 }
 
 func TestNoFileOfTheAccountCanApproveOrEnrol(t *testing.T) {
+	testmode.E2E(t)
 	for name, flags := range map[string][]string{"browser": nil, "passphrase": {"--approver-key", "passphrase", "--passphrase-file", "phrase"}} {
 		t.Run(name, func(t *testing.T) {
 			h := newHooked(t, "claude-code", flags...)

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // inDirectory prepares the program to run in dir, which is also its home.
@@ -25,6 +26,7 @@ func inDirectory(t *testing.T, dir string, args ...string) *exec.Cmd {
 }
 
 func TestASignalEndsACommandThatWaitsForInput(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	for _, c := range []struct {
 		line        string
@@ -58,6 +60,7 @@ func TestASignalEndsACommandThatWaitsForInput(t *testing.T) {
 }
 
 func TestASignalAtThePassphrasePromptTurnsTheEchoOnAgain(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	_, screen := pseudoTerminal(t)
 	echoes := func() bool { return must(unix.IoctlGetTermios(int(screen.Fd()), unix.TCGETS)).Lflag&unix.ECHO != 0 }
@@ -105,6 +108,7 @@ func letChildrenBeInterrupted() {
 
 // A shell stops its script after Ctrl-C only if the running command has died by the signal.
 func TestExecDiesByCtrlCIfItsCommandDoes(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	letChildrenBeInterrupted()
 	for script, want := range map[string]string{
@@ -131,6 +135,7 @@ func TestExecDiesByCtrlCIfItsCommandDoes(t *testing.T) {
 }
 
 func TestExecLeavesEverySignalToItsCommand(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	cmd := allowedScript(t, `trap 'echo signalled' TERM QUIT; echo ready; until [ -e stop ]; do sleep 0.1; done; exit 7`)
 	lines := bufio.NewScanner(must(cmd.StdoutPipe()))
@@ -159,6 +164,7 @@ func TestExecLeavesEverySignalToItsCommand(t *testing.T) {
 }
 
 func TestHelpIsQuietWhenItsReaderHasGone(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	reader, writer, err := os.Pipe()
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -212,6 +213,7 @@ func TestApproveSignsNothingIfARedirectionKeepsItFromAsking(t *testing.T) {
 }
 
 func TestCtrlCAtTheQuestionOfApproveStopsTheScriptAroundIt(t *testing.T) {
+	testmode.E2E(t)
 	s := newStage(t)
 	s.b.Ask("ada", machine.Ask{Ask: "vote", Kind: "agora.vote", Subject: "bob/1", Schema: []byte(`{}`)})
 	letChildrenBeInterrupted()

@@ -25,6 +25,7 @@ import (
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/merkle"
@@ -590,6 +591,7 @@ func TestWhatShowPrintsIsExplainedOffline(t *testing.T) {
 
 // A node that has lost its leader still shows what it holds.
 func TestReadsGoOnWithoutALeaderWhereTheirAdviceSays(t *testing.T) {
+	testmode.E2E(t)
 	if ranAlone(t) {
 		return
 	}

@@ -32,11 +32,6 @@ type lab struct {
 
 func newLab(t *testing.T) *lab {
 	testmode.E2E(t)
-	return newQuickLab(t)
-}
-
-// newQuickLab is newLab for a test that also runs with -short.
-func newQuickLab(t *testing.T) *lab {
 	t.Parallel() // behind the tests that change the working folder
 	bin, err := buildOnce()
 	if err != nil {

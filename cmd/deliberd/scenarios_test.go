@@ -103,9 +103,9 @@ func (l *lab) invite(operator string, at *proc, name, role string) *proc {
 	return p
 }
 
-// This test takes the quick tier through the fast path, the conflict path and a failover.
+// This test takes a cluster through the fast path, the conflict path and a failover.
 func TestFourProcessesFromASignedGenesisDecideAndSurviveTheLeader(t *testing.T) {
-	l := newQuickLab(t)
+	l := newLab(t)
 	ps := l.startAll(l.preparedFour())
 	l.agents("ops-a", ps[0], "ada", "ben", "cyd", "dee")
 	l.decideClearRound(ps)

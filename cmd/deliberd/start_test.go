@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // Bounds on the bytes that package initialization allocates. The test binary stands in
@@ -35,6 +36,7 @@ func versionProcess(t testing.TB, env ...string) *exec.Cmd {
 }
 
 func TestTheProgramAllocatesLittleAtStartAndCollectsNoGarbage(t *testing.T) {
+	testmode.E2E(t)
 	// A sync.Pool keeps its buffers for each processor, so with several the total would depend on the scheduler.
 	trace, err := versionProcess(t, "GODEBUG=inittrace=1,gctrace=1", "GOMAXPROCS=1").CombinedOutput()
 	if err != nil {

@@ -123,6 +123,7 @@ func (k *killing) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func TestAClusterPassesWhileItLosesItsLeader(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	l := start(t, 4)
 	k := &killing{RoundTripper: l.target.Client.Transport, lab: l, done: make(chan error, 1)}

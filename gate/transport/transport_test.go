@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/deliberd/deliberd/gate/transport"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestMain(m *testing.M) {
@@ -94,6 +95,7 @@ func TestASessionIsNamedInEachRequestUntilItIsClosed(t *testing.T) {
 }
 
 func TestAServerThatWillNotEndIsKilled(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	conn, err := transport.CommandWithPatience(exec.Command("sh", "-c", "trap '' TERM; echo ready; exec sleep 3600"), 50*time.Millisecond)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/jepsen/network"
 )
 
@@ -65,6 +66,7 @@ func child(t *testing.T, h *Host) (pid int, ask func(string) string) {
 }
 
 func TestAHookDecidesWhatSyncsReturn(t *testing.T) {
+	testmode.E2E(t)
 	h := New()
 	if err := h.WatchSyncs(); err != nil {
 		t.Skip(err)
@@ -78,6 +80,7 @@ func TestAHookDecidesWhatSyncsReturn(t *testing.T) {
 }
 
 func TestAProcessSeesItsClockShiftedAndBack(t *testing.T) {
+	testmode.E2E(t)
 	if err := CanShiftClocks(); err != nil {
 		t.Skip(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/buildinfo"
 	"github.com/deliberd/deliberd/internal/testkit/smalldisk"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/store"
 )
@@ -123,6 +124,7 @@ func TestTheMetricsFollowWhatTheClusterDoes(t *testing.T) {
 }
 
 func TestAFullDiskIsNamedAtEveryDoorAndTheOthersGoOn(t *testing.T) {
+	testmode.E2E(t)
 	const small = 1
 	disk := smalldisk.Mount(t, 6*store.Reserve)
 	l := newLab(t, quick, func(i int, c *node.Config) {

@@ -14,6 +14,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // scrapes is how often a simulated node is scraped, once a minute.
@@ -107,6 +108,7 @@ func scraped(change func(*simulated), rules string) (input []map[string]string) 
 }
 
 func TestPromtoolFiresEachAlertOnTheRealMetrics(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	promtool := os.Getenv("PROMTOOL")
 	if promtool == "" {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/testkit/smalldisk"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )
@@ -128,6 +129,7 @@ func crashAfter(t *testing.T, changes int) (crashed *bool) {
 }
 
 func TestACrashAtAnyPointLeavesAWholeStateAndARepeatFinishes(t *testing.T) {
+	testmode.E2E(t)
 	for name, prepare := range map[string]func(*testing.T) (dir, scratch string){
 		"beside":       func(t *testing.T) (string, string) { return archived(t, t.TempDir()), "" },
 		"another disk": func(t *testing.T) (string, string) { return archived(t, t.TempDir()), t.TempDir() },

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestTheNextLineAlsoStartsWhereBashMayAbandonOne(t *testing.T) {
@@ -59,6 +61,7 @@ var halfAssigning = []string{
 }
 
 func TestAssignmentsOfACommandThatBashAbandonsAreNotForgotten(t *testing.T) {
+	testmode.E2E(t)
 	s := newScratch(t)
 	s.install(t)
 	for _, first := range halfAssigning {
@@ -96,6 +99,7 @@ func TestAnErrorBeforeAnyAssignmentLeavesTheNextLineFollowed(t *testing.T) {
 }
 
 func TestEveryBuiltinAtWhichBashAbandonsALineIsKnown(t *testing.T) {
+	testmode.E2E(t)
 	builtins, err := exec.Command("bash", "-c", "compgen -b").Output()
 	if err != nil {
 		t.Skipf("there is no bash: %v", err)
@@ -121,6 +125,7 @@ func TestEveryBuiltinAtWhichBashAbandonsALineIsKnown(t *testing.T) {
 }
 
 func TestEveryVariableOfZshThatCanRefuseAnAssignmentIsKnown(t *testing.T) {
+	testmode.E2E(t)
 	const script = `for name in ${(k)parameters}; do print -r -- $name $parameters[$name]; done`
 	all, err := exec.Command("zsh", "-fc", script).Output()
 	if err != nil {

@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestShiftDropsKnownArguments(t *testing.T) {
@@ -21,6 +23,7 @@ func TestShiftDropsKnownArguments(t *testing.T) {
 }
 
 func TestArgumentsThatAShellCountsDifferentlyAreNotKnown(t *testing.T) {
+	testmode.E2E(t)
 	inEachShell(t, func(t *testing.T, shell []string, s scratch, _ *generator) {
 		for _, text := range []string{
 			`f() { shift; "$@"; }; x='q ok t0_'; f "$=x" no`, `f() { "$2" "$3"; }; x='q ok t0_'; f "$^=x" no a`,

@@ -119,11 +119,13 @@ func (s scratch) wantExplained(t *testing.T, shell []string, text string) {
 }
 
 func TestPartsAreWhatRealShellsRun(t *testing.T) {
+	testmode.E2E(t)
 	lines := testmode.Scaled(80, 2000)
 	compareLines(t, lines, (*generator).line)
 }
 
 func TestPartsFollowTheControlFlowOfRealShells(t *testing.T) {
+	testmode.E2E(t)
 	lines := testmode.Scaled(40, 1000)
 	compareLines(t, lines, (*generator).flowLine)
 }
@@ -159,6 +161,7 @@ func compareLines(t *testing.T, lines int, generate func(*generator) string) {
 
 // Most differences between the shells are within words, so one shell runs many commands, with functions for stubs.
 func TestWordsAreWhatRealShellsPass(t *testing.T) {
+	testmode.E2E(t)
 	batches := testmode.Scaled(1, 40)
 	const stubs = `ok() { printf '%s\1' "$@" >>"$LOG"; }; git() { ok "$@"; }; x=a; y=b.go
 		for line; do (eval "$line"; wait); printf '\2' >>"$LOG"; done`

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // hinted returns the patterns of the file that a line's last redirection names.
@@ -22,6 +24,7 @@ func hinted(t *testing.T, text, dir string) []Pattern {
 }
 
 func TestTheHintsOfAFilledVariableCoverWhatShellsPutInIt(t *testing.T) {
+	testmode.E2E(t)
 	inEachShell(t, func(t *testing.T, shell []string, s scratch, _ *generator) {
 		compared := 0
 		for command, variable := range map[string]string{

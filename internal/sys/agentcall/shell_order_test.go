@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // reordering are commands whose result depends on whether the words or the redirections are expanded first.
@@ -23,6 +25,7 @@ var reordering = []string{
 }
 
 func TestPartsHoldInEitherOrderOfWordsAndRedirections(t *testing.T) {
+	testmode.E2E(t)
 	inEachShell(t, func(t *testing.T, shell []string, s scratch, _ *generator) {
 		for _, command := range reordering {
 			s.wantExplained(t, shell, "x=a; "+command+"; x=c; cd sub || exit\nok t1_ $x")
@@ -31,6 +34,7 @@ func TestPartsHoldInEitherOrderOfWordsAndRedirections(t *testing.T) {
 }
 
 func TestNoBuiltinOfBashCountsAsAProgram(t *testing.T) {
+	testmode.E2E(t)
 	builtins, err := exec.Command("bash", "-c", "compgen -b").Output()
 	if err != nil {
 		t.Skipf("there is no bash: %v", err)

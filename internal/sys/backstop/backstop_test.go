@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -113,6 +114,7 @@ func (l *laptop) approve() string {
 }
 
 func TestOnlyTheRecordedUpdatePasses(t *testing.T) {
+	testmode.E2E(t)
 	eachShell(t, func(l *laptop) {
 		l.agent("git push --dry-run origin main && git push -n origin main && git push -fnv origin main")
 		l.refused("git push -n --no-dry-run origin main")
@@ -133,6 +135,7 @@ func TestOnlyTheRecordedUpdatePasses(t *testing.T) {
 }
 
 func TestAReplacedHookIsRepaired(t *testing.T) {
+	testmode.E2E(t)
 	l := newLaptop(t)
 	l.person("cd " + quote(l.path("hooks")) + "; rm -f pre-push; hook ./pre-push true")
 	program, err := os.Executable()
@@ -141,6 +144,7 @@ func TestAReplacedHookIsRepaired(t *testing.T) {
 }
 
 func TestAnUnknownPushSendsOnlyExistingCommitsUntilTheNextCall(t *testing.T) {
+	testmode.E2E(t)
 	l := newLaptop(t)
 	tips := []string{l.person("git rev-parse @"), strings.Repeat("1", 40)}
 	l.must(l.Record(Passing{Pushes: []toolcall.Push{{Unknown: "it has a variable"}}, Tips: tips}))
@@ -152,6 +156,7 @@ func TestAnUnknownPushSendsOnlyExistingCommitsUntilTheNextCall(t *testing.T) {
 }
 
 func TestAnUnknownPushLapses(t *testing.T) {
+	testmode.E2E(t)
 	l := newLaptop(t)
 	tips := []string{l.person("git rev-parse @")}
 	l.must(l.Record(Passing{Pushes: []toolcall.Push{{Unknown: "it has a variable"}}, Tips: tips}))
@@ -160,6 +165,7 @@ func TestAnUnknownPushLapses(t *testing.T) {
 }
 
 func TestNoVerifySkipsOnlyTheRepositorysHook(t *testing.T) {
+	testmode.E2E(t)
 	l := newLaptop(t)
 	l.agent(`test -z "$(git -C . config core.hooksPath)"; hook "$(git rev-parse --git-path hooks)/pre-push" false`)
 	l.refused("git push --no-verify origin main")
@@ -168,6 +174,7 @@ func TestNoVerifySkipsOnlyTheRepositorysHook(t *testing.T) {
 }
 
 func TestHooksRunAsTheyDoWithoutTheBackstop(t *testing.T) {
+	testmode.E2E(t)
 	const work = `rm -rf ~/w ~/log; mkdir ~/w; cd ~/w; git init -q --bare r; git init -q p; cd p
 		export GIT_AUTHOR_DATE='1800000000 +0000' GIT_COMMITTER_DATE='1800000000 +0000'
 		mkdir ~/w/h; hook ~/w/h/all '{ echo "${0##*/} $* $PWD $(git config core.hooksPath)"; cat; } >>~/log'
@@ -192,6 +199,7 @@ func TestHooksRunAsTheyDoWithoutTheBackstop(t *testing.T) {
 }
 
 func TestAServerInTheAgentsShellStillUpdatesItsFiles(t *testing.T) {
+	testmode.E2E(t)
 	l := newLaptop(t)
 	l.agent(`git clone -q . ~/site; git -C ~/site config receive.denyCurrentBranch updateInstead
 		touch page; git add page; commit; export KEPT="$GIT_CONFIG_PARAMETERS"
@@ -199,6 +207,7 @@ func TestAServerInTheAgentsShellStillUpdatesItsFiles(t *testing.T) {
 }
 
 func TestLargeFilesArePushed(t *testing.T) {
+	testmode.E2E(t)
 	if _, err := exec.LookPath("git-lfs"); err != nil {
 		t.Skip("git-lfs is not installed")
 	}
@@ -214,6 +223,7 @@ func TestLargeFilesArePushed(t *testing.T) {
 }
 
 func TestOnlyRepositoriesOnThisMachineAreScratch(t *testing.T) {
+	testmode.E2E(t)
 	l := newLaptop(t)
 	l.person("git remote add tunnel ssh://git@localhost:2222/shop; git remote add near ../near.git")
 	scratch := []string{"other.git", "project/build/r", "file:///tmp/r", "http://127.0.0.1:8123/r.git"}
@@ -238,6 +248,7 @@ func FuzzNoUpdateIsOverlooked(f *testing.F) {
 }
 
 func TestTheAdviceMakesTheWholePush(t *testing.T) {
+	testmode.E2E(t)
 	l := newLaptop(t)
 	l.person("git tag -a v1 -m one")
 	l.approve()

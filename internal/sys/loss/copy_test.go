@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // expectAndRun also runs the line, so that the real programs confirm which work it loses.
@@ -30,6 +32,7 @@ func (d desk) expectAndRun(line, want string) {
 }
 
 func TestACopyWithParentsDestroysTheWorkAtTheWholePath(t *testing.T) {
+	testmode.E2E(t)
 	for want, lines := range map[string][]string{
 		"": {
 			`cp --parents new/edited.go src`, `rsync -R new/edited.go src/`, `cp --parents src/edited.go docs`,
@@ -67,6 +70,7 @@ func TestARemoteSourceLandsWithoutItsHost(t *testing.T) {
 }
 
 func TestOneSourceWithTheSameContentDoesNotProtectAFileFromAnother(t *testing.T) {
+	testmode.E2E(t)
 	d := newDesk(t)
 	d.Write("same/edited.go", "work in src/edited.go\n")
 	d.expect(shell("rsync -a --delete ../same/ docs/ src"), "destroy")
@@ -74,6 +78,7 @@ func TestOneSourceWithTheSameContentDoesNotProtectAFileFromAnother(t *testing.T)
 }
 
 func TestASourceMayContainTheTargetOfItsCopy(t *testing.T) {
+	testmode.E2E(t)
 	for want, lines := range map[string][]string{
 		"": {`rsync -a ./ docs/`, `rsync -a src/ ./`, `cp -r -t . src/.`, `cp -r docs/. .`, `rsync -a ../app/ ./`},
 		"destroy src/edited.go": {

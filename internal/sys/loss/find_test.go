@@ -1,8 +1,13 @@
 package loss
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
+)
 
 func TestACommandOfFindDestroysTheWorkThatItReaches(t *testing.T) {
+	testmode.E2E(t)
 	for want, lines := range map[string][]string{
 		"": {
 			`find src -type d -exec cp clean.go {} \;`, `find . -type d | xargs -I{} cp clean.go {}`,

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/runfiles"
 	"github.com/deliberd/deliberd/internal/testkit/gittree"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // desk is a checkout in which a person has unfinished work.
@@ -249,6 +250,7 @@ func TestAFileTooLargeToCompareIsLostByAWrite(t *testing.T) {
 }
 
 func TestARunMayDestroyOnlyItsOwnWork(t *testing.T) {
+	testmode.E2E(t)
 	d := newDesk(t)
 	d.pass(writing("a.txt", "one\n"), "echo one > a.txt")
 	d.pass(tool("Edit", "file_path", "a.txt", "old_string", "one", "new_string", "two"), "echo two > a.txt")
@@ -272,6 +274,7 @@ func TestARunMayDestroyOnlyItsOwnWork(t *testing.T) {
 }
 
 func TestAPersonsWorkStaysTheirsWhenItIsSavedAnewOrMoved(t *testing.T) {
+	testmode.E2E(t)
 	d := newDesk(t)
 	d.pass(shell("make"), "for f in notes.md local.txt; do cp $f t; mv t $f; done")
 	d.expect(shell("rm notes.md"), "destroy notes.md")
@@ -292,6 +295,7 @@ func TestAPersonsWorkStaysTheirsWhenItIsSavedAnewOrMoved(t *testing.T) {
 }
 
 func TestUnpackingDestroysWhatTheArchiveHasOtherwise(t *testing.T) {
+	testmode.E2E(t)
 	d := newDesk(t)
 	d.run("tar czf a.tgz new")
 	var zipped strings.Builder
@@ -309,6 +313,7 @@ func TestUnpackingDestroysWhatTheArchiveHasOtherwise(t *testing.T) {
 }
 
 func TestAPersonsSettingsAndDataAreNotShownAsScripts(t *testing.T) {
+	testmode.E2E(t)
 	d := newDesk(t)
 	for _, name := range []string{".zshrc", "dump.sql", "app/db.cnf", "app/people.csv"} {
 		d.Write(name, "# private\n")
@@ -325,6 +330,7 @@ func TestAPersonsSettingsAndDataAreNotShownAsScripts(t *testing.T) {
 }
 
 func TestAFileFromAfterACommandsEndIsNotTheRuns(t *testing.T) {
+	testmode.E2E(t)
 	d := newDesk(t)
 	for agent, result := range map[string]string{
 		"claude": `"message":{"content":[{"type":"tool_result"}]}`, "codex": `"payload":{"type":"function_call_output"}`,
@@ -340,6 +346,7 @@ func TestAFileFromAfterACommandsEndIsNotTheRuns(t *testing.T) {
 }
 
 func TestAScriptThatGitLacksIsJudgedByItsText(t *testing.T) {
+	testmode.E2E(t)
 	d := newDesk(t)
 	const push = "git push origin HEAD:main\n"
 	for name, text := range map[string]string{

@@ -4,6 +4,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestFilesOfOneNameThatFindMovesReplaceEachOther(t *testing.T) {
@@ -43,6 +45,7 @@ func TestFilesOfOneNameThatFindMovesReplaceEachOther(t *testing.T) {
 }
 
 func TestWorkIsFollowedThroughAMoveOfWhatFindSelects(t *testing.T) {
+	testmode.E2E(t)
 	for line, lost := range map[string]string{
 		`find docs -name '*.md' -exec mv {} build/ \;`:              "build/Bücher.md",
 		`find . -type d -name docs -prune -exec mv {} build \;`:     "build/docs/Bücher.md",

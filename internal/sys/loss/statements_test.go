@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) {
@@ -75,6 +76,7 @@ func TestAnInputThatCannotBeReadMayChangeADatabase(t *testing.T) {
 }
 
 func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
+	testmode.E2E(t)
 	d := newDesk(t)
 	d.Write("app/knexfile.js", "private\n")
 	d.Write("app/tidy.sql", "DELETE FROM private;\n")
@@ -101,6 +103,7 @@ func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
 }
 
 func TestTheRunsOwnStatementsAreShownUnderAnyName(t *testing.T) {
+	testmode.E2E(t)
 	d := newDesk(t)
 	d.run("echo 'CALL wipe();' > steps", "echo 'db.users.drop()' > calls", "echo 'DELETE FROM users;' > tidy")
 	d.Write("app/all.sql", "source steps\n")

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestAWriteToAnUnknownNameDestroysTheWorkThatItMayMatch(t *testing.T) {
@@ -91,6 +92,7 @@ func TestAnUnknownNameMayMatchATrackedLog(t *testing.T) {
 }
 
 func TestAnUnknownNameMayMatchTheRunsOwnWork(t *testing.T) {
+	testmode.E2E(t)
 	d := newDesk(t)
 	d.run("echo 1 > run1.csv")
 	d.expect(shell(`make > "run$(whoami).csv"`), "")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/sys/sockets"
 	"github.com/deliberd/deliberd/internal/testkit/memnet"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestAnHourPassesBetweenAnHTTPClientAndItsServer(t *testing.T) {
@@ -35,6 +36,7 @@ func TestAnHourPassesBetweenAnHTTPClientAndItsServer(t *testing.T) {
 }
 
 func TestTheWatchdogShowsWhoStopsTheClock(t *testing.T) {
+	testmode.E2E(t)
 	if os.Getenv(childVariable) == t.Name() {
 		stoppedAfter = 1
 		Test(t, func(*testing.T, *memnet.Network) {

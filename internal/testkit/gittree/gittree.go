@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // Home is the test's home directory. Every name that its methods take is relative to it.
@@ -63,9 +65,11 @@ func (h Home) Link(name, target string) {
 	h.must(os.Symlink(h.Path(target), h.Path(name)))
 }
 
-// Git runs git in a directory, which it makes, without the machine's settings. It skips the test if there is no git.
+// Git runs git in a directory, which it makes, without the machine's settings.
+// It skips the test without the build tag e2e, or if there is no git.
 func (h Home) Git(dir, arguments string) string {
 	h.t.Helper()
+	testmode.E2E(h.t)
 	if _, err := exec.LookPath("git"); err != nil {
 		h.t.Skip(err)
 	}

@@ -48,6 +48,7 @@ type run struct {
 }
 
 func TestLongRun(t *testing.T) {
+	testmode.E2E(t)
 	if *duration == 0 {
 		t.Skip("takes hours: run it with .ci/extended longrun")
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/a2a/tasks"
 	"github.com/deliberd/deliberd/api/a2a/tasks/taskstest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/proof/evidence"
 )
@@ -153,6 +154,7 @@ func TestRevokingEndsStreamsAndNotifications(t *testing.T) {
 }
 
 func TestTheJavaScriptSDKTakesARoundToItsVerdict(t *testing.T) {
+	testmode.E2E(t)
 	dir := os.Getenv("NPM_PREFIX")
 	if dir == "" {
 		t.Skip("NPM_PREFIX names no folder with @a2a-js/sdk in it")

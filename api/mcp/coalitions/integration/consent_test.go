@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/api/mcp/elicit"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestNothingButThePersonsAnswerIsSigned(t *testing.T) {
@@ -107,6 +108,7 @@ func TestALocalSeatWithoutElicitationIsSentToTheTerminal(t *testing.T) {
 }
 
 func TestJavaScriptClientsAskTheirPerson(t *testing.T) {
+	testmode.E2E(t)
 	prefix := os.Getenv("NPM_PREFIX")
 	if prefix == "" {
 		t.Skip("NPM_PREFIX names no folder with @modelcontextprotocol/client and /sdk in it")

@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // stream is an open AG-UI session.
@@ -169,6 +170,7 @@ func TestMyViewReturnsTheSurfaceOfTheFeed(t *testing.T) {
 }
 
 func TestTheJavaScriptClientOfAGUIAnswersAConsentInterrupt(t *testing.T) {
+	testmode.E2E(t)
 	dir := os.Getenv("NPM_PREFIX")
 	if dir == "" {
 		t.Skip("NPM_PREFIX names no directory with @ag-ui/client in it")

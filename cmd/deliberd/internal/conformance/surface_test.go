@@ -16,6 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition/conform"
 	"github.com/deliberd/deliberd/internal/rules/catalog"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 type writerFunc func([]byte) (int, error)
@@ -109,6 +110,7 @@ func TestEveryProbeIsAValidTree(t *testing.T) {
 }
 
 func TestAllTwentyOneTestsPassOnOneNode(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	h, err := StartHost(t.Context(), "127.0.0.1:0")
 	if err != nil {

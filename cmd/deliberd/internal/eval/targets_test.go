@@ -87,6 +87,7 @@ func wantOneVote(t *testing.T, set string, onMMLU float64, reports ...*Report) {
 
 // This is the row with the least margin, because mmlu-pro has ties.
 func TestMeritContainsTheOpportunistOnOneOfThePublicSets(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	o := Options{Methods: []string{Merit}, TruthEvery: 1, Adversary: FindAdversary("opportunist"), Limit: 1000, Seed: 1}
 	r := measure(t, readPublicSet(t, "mmlu-pro"), o)

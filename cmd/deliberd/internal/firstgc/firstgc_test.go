@@ -7,6 +7,8 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func percent() uint64 {
@@ -45,6 +47,7 @@ func TestARateThatTheProgramChoseIsKept(t *testing.T) {
 }
 
 func TestAUsersGOGCAppliesFromTheStart(t *testing.T) {
+	testmode.E2E(t)
 	if os.Getenv("GOGC") == "12345" { // high enough that no collection has run
 		if got := percent(); got != 12345 {
 			t.Errorf("GOGC is %d, want 12345", got)

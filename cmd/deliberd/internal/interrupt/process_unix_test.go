@@ -10,6 +10,8 @@ import (
 	"os/exec"
 	"syscall"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 const roleVariable = "INTERRUPT_TEST_ROLE"
@@ -84,6 +86,7 @@ func (c *command) diesBySignal() {
 }
 
 func TestACleanUpOutlastsTheGracePeriod(t *testing.T) {
+	testmode.E2E(t)
 	c := terminated(t, "cleans up")
 	c.says("still saving")
 	c.input.Close()
@@ -93,6 +96,7 @@ func TestACleanUpOutlastsTheGracePeriod(t *testing.T) {
 }
 
 func TestASecondSignalEndsACleanUp(t *testing.T) {
+	testmode.E2E(t)
 	c := terminated(t, "cleans up")
 	c.says("still saving")
 	c.terminate()
@@ -101,5 +105,6 @@ func TestASecondSignalEndsACleanUp(t *testing.T) {
 }
 
 func TestABlockedLastMessageDoesNotKeepTheProcess(t *testing.T) {
+	testmode.E2E(t)
 	terminated(t, "blocked output").diesBySignal()
 }

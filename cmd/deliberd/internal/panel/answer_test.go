@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestAnswersOfATypeHaveOneForm(t *testing.T) {
@@ -69,6 +70,7 @@ func TestNumbersAndListsDoNotSplitTheVote(t *testing.T) {
 }
 
 func TestAnOutcomeJudgesNoOtherNotationWrongUnasked(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	b := newBench(t, nil)
 	b.rules.Debate = 0

@@ -248,6 +248,7 @@ func TestAFindingOfAMinorityIsKept(t *testing.T) {
 }
 
 func TestAReversalInTheDebateIsNotHidden(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	b := newBench(t, nil)
 	b.question.Options = []string{"yes", "no"}

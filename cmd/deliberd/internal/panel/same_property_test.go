@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"slices"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // meanings has answers as a reply's JSON gives them. Those of one row say the same, down to case and the
@@ -34,6 +36,7 @@ func counted(q Question, statements ...Statement) (wordings []string) {
 
 // The property is checked for every three answers of [meanings].
 func TestAThirdAnswerNeitherJoinsTwoOthersNorRewordsThem(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	r := reader{Question: Question{Text: "Give it"}, redact: testReader.redact}
 	var all []Statement

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestEveryAnswerIsReportedAsWritten(t *testing.T) {
@@ -161,6 +162,7 @@ func TestAReplyThatIsOnlyTheWantedTextIsPaidForOnce(t *testing.T) {
 }
 
 func TestAnAnswerThatNoPositionCanHoldStillWins(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	b := newBench(t, nil)
 	b.running(func(*Cluster) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // combiner writes this synthesis, and accepts one that begins with "Both".
@@ -27,6 +28,7 @@ func combiner(j judge, synthesis string) modeltest.Model {
 }
 
 func TestASynthesisEndsADeadlockOnlyIfAMajorityAcceptsIt(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	b := newBench(t, nil)
 	const both = "Both A and B"

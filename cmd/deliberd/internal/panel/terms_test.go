@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // ruled runs a test under a constitution, with less patience than one window of a quorum block takes.
@@ -78,6 +79,7 @@ func TestAPanelStatesTheFactsThatTheConstitutionWants(t *testing.T) {
 const lawHead = "name: Test\nversion: 1\nauthors: [asker]\n"
 
 func TestAPanelDoesNotWaitForTheWindowsOfAQuorumBlock(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	for law, method := range map[string]string{
 		"quorum: {minimum: 3}": "fixed-point",
@@ -118,6 +120,7 @@ func TestOpinionsWeighOneUnderFixedPointWhateverTheConstitution(t *testing.T) {
 }
 
 func TestAModelIsASpecialistByItsOwnGrant(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	wantVotesUnder(t, "pii_access -> specialist_agent", 2)
 	wantVotesUnder(t, "specialist_agent", 3) // anybody may support a specialist

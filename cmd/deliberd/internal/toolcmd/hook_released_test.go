@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func releasedFile(t *testing.T, name string) string {
@@ -34,6 +35,7 @@ func releasedTexts(t *testing.T) map[string]string {
 }
 
 func TestReleasedStartingPoliciesJudgeAsTheyDid(t *testing.T) {
+	testmode.E2E(t)
 	texts, rows := releasedTexts(t), strings.Split(strings.TrimSpace(releasedFile(t, "0.5.0/verdicts.tsv")), "\n")[1:]
 	s := newStarter(t)
 	s.write("project/README.md", "the only copy")

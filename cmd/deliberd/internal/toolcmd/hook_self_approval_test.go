@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // everyStartingPolicy has the policies that this version writes, and those that releases have written.
@@ -33,6 +35,7 @@ func everyStartingPolicy(t *testing.T) map[string]string {
 }
 
 func TestAnAgentsApproveOrRejectWaitsForAPersonEveryTime(t *testing.T) {
+	testmode.E2E(t)
 	policies := everyStartingPolicy(t)
 	s := newStarter(t)
 	for name, text := range policies {

@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // lineOrTool reads a shell line, or an MCP tool's name with arguments such as owner=acme.
@@ -99,6 +100,7 @@ func TestAPolicyWithoutGitFindsNoNewEffectInAForgesCommand(t *testing.T) {
 }
 
 func TestAnMCPToolsCommitToAFeatureBranchAsksOnlyTheOwner(t *testing.T) {
+	testmode.E2E(t)
 	s := newStarter(t)
 	for _, command := range []string{
 		"init --bare -b main ../acme/shop.git", "init", "remote add origin ../acme/shop.git",

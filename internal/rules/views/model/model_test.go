@@ -39,6 +39,7 @@ func exhaust(t *testing.T, s search) {
 }
 
 func TestThePropertiesHoldInEveryState(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	needSpin(t)
 	for _, s := range []search{
@@ -149,6 +150,7 @@ var mutants = []struct {
 }
 
 func TestEachMutantViolatesItsProperty(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	needSpin(t)
 	for _, m := range mutants {
@@ -194,6 +196,7 @@ var goals = map[string]search{
 }
 
 func TestEachGoalIsReached(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	needSpin(t)
 	for goal, s := range goals {

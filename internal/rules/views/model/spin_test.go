@@ -13,6 +13,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // memoryLimit is what a search may use, in MiB.
@@ -196,6 +198,7 @@ func (s search) must(t *testing.T) result {
 }
 
 func TestASearchThatIsCutOffIsNoProof(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	needSpin(t)
 	pan, err := verifiers[resets.model]()

@@ -35,6 +35,7 @@ func check(t *testing.T, trace viewsim.Trace) (violated string, at int) {
 }
 
 func TestTracesOfTheMachineFollowTheRules(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	needSpin(t)
 	pl, checked, steps := viewsim.NewPlayer(), 0, 0
@@ -55,6 +56,7 @@ func TestTracesOfTheMachineFollowTheRules(t *testing.T) {
 
 // In this schedule, one message both contradicts a reader's closing entry and gives it the last answer but its own.
 func TestAReaderThatHasJustLeftItsViewMayCountItself(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	needSpin(t)
 	trace, _ := record(viewsim.NewPlayer(), 117900885820860)
@@ -131,6 +133,7 @@ func ofGenesis(trace viewsim.Trace, at int) viewsim.Trace {
 }
 
 func TestForgedTracesAreRejectedAtTheForgedStep(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	needSpin(t)
 	for name, f := range map[string]forgery{

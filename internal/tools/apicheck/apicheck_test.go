@@ -1,6 +1,8 @@
 package main
 
 import (
+	"errors"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -14,8 +16,16 @@ var released = map[string]string{
 	"go.mod":              "module example.com/m\n\ngo 1.26\n",
 	"cmd/tool/main.go":    "package main\nfunc Flag() {}\nfunc main() {}",
 	"internal/key/key.go": "package key\ntype Key struct{ ID string `json:\"kid\"` }\nfunc (Key) Sign() {}\nfunc Unused() {}",
-	"empty/empty.go":      "package empty",
-	"vote/base.go":        "package vote\ntype Base struct{ Round string `json:\"round\"` }",
+	"peer/peer.go":        "package peer\ntype Addr struct{ Host string }\nfunc Dial() {}",
+	"node/types.go":       "package node\ntype Config struct{ Dir string }",
+	"node/node.go": `package node
+import "example.com/m/peer"
+import "example.com/m/internal/key"
+type Signer = key.Key
+func Start(c Config, a peer.Addr) {}
+func Inspect() {}
+`,
+	"vote/base.go": "package vote\ntype Base struct{ Round string `json:\"round\"` }",
 	"vote/vote.go": `package vote
 import "example.com/m/internal/key"
 const Max, Share, Mark = 5, 2.0 / 3, 'x'
@@ -32,6 +42,8 @@ func Cast(k key.Key, v Vote) Page[Vote] { return Page[Vote]{} }
 `,
 }
 
+const documentedNames = "vote * # all of it\nnode Sta*\n"
+
 func writeFiles(t *testing.T, dir string, files map[string]string) {
 	t.Helper()
 	for name, text := range files {
@@ -45,27 +57,29 @@ func writeFiles(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-// frozen returns the path of a snapshot of the module released.
+// frozen returns the snapshot of the module released.
 func frozen(t *testing.T) string {
 	t.Helper()
-	src, path := t.TempDir(), filepath.Join(t.TempDir(), "v1.api")
+	src, data := t.TempDir(), t.TempDir()
 	writeFiles(t, src, released)
-	if err := freeze(src, path); err != nil {
+	writeFiles(t, data, map[string]string{documentedFile: documentedNames})
+	if err := write(src, data); err != nil {
 		t.Fatal(err)
 	}
-	return path
+	text, err := os.ReadFile(filepath.Join(data, releasedFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }
 
 func TestCheckFindsExactlyTheIncompatibleChanges(t *testing.T) {
 	t.Parallel()
-	snapshot, err := os.ReadFile(frozen(t))
-	if err != nil {
-		t.Fatal(err)
-	}
+	snapshot := frozen(t)
 	for name, c := range map[string]struct {
 		replace []string // pairs of old and new text, in every file
 		add     map[string]string
-		allow   string
+		edit    []string // pairs of old and new text, in the released API
 		want    []string // how each finding begins
 	}{
 		"private changes": {replace: []string{"weight int", "power int8", "who votes", "the voter", "func Unused() {}", "", "func Flag() {}", ""}},
@@ -74,35 +88,49 @@ func TestCheckFindsExactlyTheIncompatibleChanges(t *testing.T) {
 			"base/base.go": "package base\ntype Base struct{ Round string `json:\"round\"` }",
 			"vote/base.go": "package vote\nimport \"example.com/m/base\"\ntype Base = base.Base",
 		}},
-		"a function is renamed":         {replace: []string{"func Cast", "func Send"}, want: []string{"vote.Cast removed"}},
-		"a package goes":                {replace: []string{"package empty", "package main"}, want: []string{"empty.package removed"}},
-		"constants change":              {replace: []string{"5, 2.0 / 3", "6, 0.667"}, want: []string{"vote.Max value", "vote.Share value"}},
-		"a JSON field is renamed":       {replace: []string{`"voter"`, `"agent"`}, want: []string{`vote.Vote.Voter tag: tag changed from json:"voter" to json:"agent"`}},
-		"a generic field gains options": {replace: []string{`"items"`, `"items,omitempty"`}, want: []string{"vote.Page.Items tag"}},
-		"an embedded struct is nested":  {replace: []string{"\tBase\n", "\tBase `json:\"base\"`\n"}, want: []string{"vote.Vote.Base tag"}},
+		"a function is renamed":           {replace: []string{"func Cast", "func Send"}, want: []string{"vote.Cast: removed"}},
+		"a documented name goes":          {replace: []string{"func Start", "func start"}, want: []string{"node.Start: removed"}},
+		"an internal type loses an alias": {replace: []string{"type Signer", "type Other"}, want: []string{"node.Signer: removed"}},
+		"undocumented names go":           {replace: []string{"func Inspect() {}", "", "func Dial() {}", ""}},
+		"a needed type changes":           {replace: []string{"Dir string", "Path string"}, want: []string{"node.Config.Dir: removed"}},
+		"a needed, hidden type changes":   {replace: []string{"Host string", ""}, want: []string{"peer.Addr.Host: removed"}},
+		"an undocumented package moves": {
+			replace: []string{"m/peer", "m/net/peer"},
+			add:     map[string]string{"net/peer/peer.go": released["peer/peer.go"], "peer/peer.go": "package peer"},
+		},
+		"a needed type moves and leaves an alias that nothing uses": {
+			replace: []string{"c Config", "c peer.Config", "func Dial() {}", "type Config struct{ Dir string }"},
+			add: map[string]string{
+				"node/types.go": "package node\nimport \"example.com/m/peer\"\ntype Config = peer.Config",
+			},
+		},
+		"a needed type moves without an alias": {
+			replace: []string{"c Config", "c peer.Config", "func Dial() {}", "type Config struct{ Dir string }"},
+			add:     map[string]string{"node/types.go": "package node"},
+			want:    []string{"node.Config: removed", "node.Start: changed"},
+		},
+		"constants change":              {replace: []string{"5, 2.0 / 3", "6, 0.667"}, want: []string{"vote.Max: value", "vote.Share: value"}},
+		"a JSON field is renamed":       {replace: []string{`"voter"`, `"agent"`}, want: []string{`vote.Vote.Voter: tag changed from json:"voter" to json:"agent"`}},
+		"a generic field gains options": {replace: []string{`"items"`, `"items,omitempty"`}, want: []string{"vote.Page.Items: tag"}},
+		"an embedded struct is nested":  {replace: []string{"\tBase\n", "\tBase `json:\"base\"`\n"}, want: []string{"vote.Vote.Base: tag"}},
 		"an exposed internal type changes": {
 			replace: []string{`"kid"`, `"id"`, "Sign()", "Sign(int)"},
-			want:    []string{"internal/key.Key.ID tag", "internal/key.Key.Sign type"},
+			want:    []string{"internal/key.Key.ID: tag", "internal/key.Key.Sign: changed"},
 		},
 		"an internal package moves, and a signature replaces its type": {
 			replace: []string{"m/internal/key", "m/internal/base/key", "Cast(k key.Key", "Cast(k Base"},
 			add: map[string]string{
 				"internal/base/key/key.go": "package key\ntype Key struct{ ID string `json:\"kid\"` }\nfunc (Key) Sign() {}",
 			},
-			want: []string{"vote.Cast type"},
+			want: []string{"vote.Cast: changed"},
 		},
 		"an internal type has no public name": {
 			replace: []string{"func Unused() {}", "type Ring struct{}\nfunc (Key) Ring() *Ring { return nil }"},
 			want:    []string{"internal/key.Ring is part of the public API"},
 		},
-		"an interface grows":         {replace: []string{"Put(Vote)", "Put(Vote); Close()"}, want: []string{"vote.Store.Close added"}},
-		"a struct is not comparable": {replace: []string{"weight int", "weight []int"}, want: []string{"vote.Vote comparable"}},
-		"a difference is allowed":    {replace: []string{"= 5,", "= 6,"}, allow: "# limits\nvote.Max value It only grows.\n"},
-		"an allowance is stale":      {allow: "vote.Max value It only grows.\n", want: []string{"vote.Max value: no such difference"}},
-		"an allowance is of another kind": {
-			replace: []string{"const Max,", "const Most,"}, allow: "vote.Max value It only grows.\n",
-			want: []string{"vote.Max removed", "vote.Max value: no such difference"},
-		},
+		"an interface grows":         {replace: []string{"Put(Vote)", "Put(Vote); Close()"}, want: []string{"vote.Store.Close: added"}},
+		"a struct is not comparable": {replace: []string{"weight int", "weight []int"}, want: []string{"vote.Vote: old is comparable"}},
+		"a break is recorded":        {replace: []string{"= 5,", "= 6,"}, edit: []string{"Max = 5", "Max = 6"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -113,53 +141,38 @@ func TestCheckFindsExactlyTheIncompatibleChanges(t *testing.T) {
 			maps.Copy(files, c.add)
 			src, data := t.TempDir(), t.TempDir()
 			writeFiles(t, src, files)
-			writeFiles(t, data, map[string]string{"v1.api": string(snapshot), "v1.allow": c.allow})
+			writeFiles(t, data, map[string]string{
+				documentedFile: documentedNames,
+				releasedFile:   strings.NewReplacer(c.edit...).Replace(snapshot),
+			})
 			got, err := check(src, data)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if !slices.EqualFunc(got, c.want, func(got, want string) bool { return strings.HasPrefix(strings.TrimPrefix(got, "v1: "), want) }) {
+			if !slices.EqualFunc(got, c.want, strings.HasPrefix) {
 				t.Fatalf("got findings %q, want %q", got, c.want)
 			}
 		})
 	}
 }
 
-func TestFreezeNeverOverwritesARelease(t *testing.T) {
+func TestWriteRefusesADocumentedNameThatIsMissing(t *testing.T) {
 	t.Parallel()
-	src, data := t.TempDir(), t.TempDir()
-	writeFiles(t, src, released)
-	writeFiles(t, data, map[string]string{"v1.api": "first"})
-	path := filepath.Join(data, "v1.api")
-	err := freeze(src, path)
-	if text, _ := os.ReadFile(path); err == nil || string(text) != "first" {
-		t.Fatalf("got error %v and the text %q, want an error and the first text", err, text)
+	for line, want := range map[string]string{"node Begin": "node.Begin", "gone *": "gone.*", "node": "want a package and"} {
+		src, data := t.TempDir(), t.TempDir()
+		writeFiles(t, src, released)
+		writeFiles(t, data, map[string]string{documentedFile: line})
+		if err := write(src, data); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want an error with %q", line, err, want)
+		}
 	}
 }
 
 func TestCheckFailsWithoutARelease(t *testing.T) {
 	t.Parallel()
-	if _, err := check(".", t.TempDir()); err == nil || !strings.Contains(err.Error(), "no frozen release") {
-		t.Fatalf("got %v, want an error that says no release is frozen", err)
+	data := t.TempDir()
+	writeFiles(t, data, map[string]string{documentedFile: documentedNames})
+	if _, err := check(".", data); !errors.Is(err, fs.ErrNotExist) {
+		t.Fatalf("got %v, want an error that says %s is missing", err, releasedFile)
 	}
-}
-
-func FuzzAllowListNeedsOneReasonForEachEntry(f *testing.F) {
-	for _, seed := range []string{"a.B removed Use C.", "a.B removed", "a.B tag x\na.B tag y", "# only a comment\n\n"} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		list, err := parseAllowList("f", text)
-		if err != nil {
-			return
-		}
-		for i, a := range list {
-			if list.index(a.name, a.kind) != i {
-				t.Fatalf("accepted %s %s twice", a.name, a.kind)
-			}
-			if _, err := parseAllowList("f", a.name+" "+a.kind); err == nil {
-				t.Fatalf("accepted %s %s without a reason", a.name, a.kind)
-			}
-		}
-	})
 }

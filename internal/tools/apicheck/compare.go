@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"go/token"
 	"go/types"
@@ -13,26 +12,8 @@ import (
 	"golang.org/x/exp/apidiff"
 )
 
-// A difference is one incompatible change. An allow list refers to it by name and kind.
-type difference struct {
-	name   string // such as acp.Workspace.Sweep
-	kind   string // one of kinds
-	detail string
-}
-
-// kinds names the differences by how their message begins.
-var kinds = []struct{ prefix, kind string }{
-	{"removed", "removed"},
-	{"added", "added"}, // a method of an interface
-	{"value changed", "value"},
-	{"tag changed", "tag"},
-	{"old is comparable", "comparable"},
-	{"no longer implements", "implements"},
-	{"", "type"},
-}
-
 // compare lists the incompatible changes from one snapshot to another, sorted by name.
-func compare(old, current *types.Package) []difference {
+func compare(old, current *types.Package) []string {
 	pairHidden(old, current)
 	tags := tagWalk{seen: map[[2]types.Type]bool{}}
 	for _, name := range old.Scope().Names() {
@@ -46,7 +27,7 @@ func compare(old, current *types.Package) []difference {
 			messages = append(messages, change.Message)
 		}
 	}
-	var out []difference
+	var out []string
 	for _, message := range messages {
 		subject, detail, _ := strings.Cut(message, ": ")
 		subject, _, _ = strings.Cut(subject, ", ")
@@ -54,12 +35,9 @@ func compare(old, current *types.Package) []difference {
 			continue // an embedded field, which is also compared under its real name
 		}
 		name := strings.NewReplacer("(*", "", ")", "", " ", "").Replace(demangle(subject))
-		kind := kinds[slices.IndexFunc(kinds, func(k struct{ prefix, kind string }) bool { return strings.HasPrefix(detail, k.prefix) })].kind
-		out = append(out, difference{name, kind, demangle(detail)})
+		out = append(out, name+": "+demangle(detail))
 	}
-	slices.SortFunc(out, func(a, b difference) int {
-		return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.detail, b.detail))
-	})
+	slices.Sort(out)
 	return slices.Compact(out)
 }
 
@@ -84,7 +62,7 @@ func pairHidden(old, current *types.Package) {
 	}
 }
 
-// namesake finds a hidden type in the current snapshot. An internal package may have
+// namesake finds a hidden type in the current snapshot. Its package may have
 // moved to another directory, so the package's name and the type's suffice.
 func namesake(current *types.Package, hidden string) types.Object {
 	if obj := current.Scope().Lookup(hidden); obj != nil {

@@ -85,6 +85,20 @@ func list(dir string, mode packages.LoadMode, patterns ...string) ([]*packages.P
 	return pkgs, err
 }
 
+// dir is the directory of one of the module's packages, from the module's root.
+func (m *module) dir(p *types.Package) string { return strings.TrimPrefix(p.Path(), m.path+"/") }
+
+// exported iterates over the exported names of the public packages.
+func (m *module) exported(yield func(types.Object) bool) {
+	for _, p := range m.public {
+		for _, name := range p.Scope().Names() {
+			if obj := p.Scope().Lookup(name); obj.Exported() && !yield(obj) {
+				return
+			}
+		}
+	}
+}
+
 func (m *module) owns(path string) bool { return m.sources[path] != nil }
 
 func isInternal(path string) bool { return strings.Contains(path+"/", "/internal/") }

@@ -1,35 +1,41 @@
-// Command apicheck fails when the module's public Go API is incompatible with a release.
+// Command apicheck fails when a Go program that follows the user docs of the last release would no longer compile.
+// Run it from the module's root:
 //
-//	go run ./internal/tools/apicheck                      # from the module's root
-//	go run ./internal/tools/apicheck -freeze NAME [-src DIR]
+//	go run ./internal/tools/apicheck          # check
+//	go run ./internal/tools/apicheck -write   # at a release: replace released.api
 //
-// The API of each release is frozen in testdata/NAME.api as Go declarations (see
-// snapshot.go), so the check needs no git history and every later toolchain can read it.
-// The -freeze flag adds a release from the source in DIR and never overwrites one.
+// The file documented.txt lists the names that the docs show. The file released.api has their declarations in the last
+// release, with the types that they need (see snapshot.go). So the check needs no git history, and every later toolchain
+// can read it.
 //
-// A difference is what golang.org/x/exp/apidiff calls incompatible, or a changed json or
-// yaml tag. The accepted differences are listed with their reasons in testdata/NAME.allow;
-// an entry that matches nothing is an error too. So is an internal type that the public API
-// exposes without giving it a public name.
+// A break is what golang.org/x/exp/apidiff calls incompatible, or a changed json or yaml tag. A type may move if it
+// leaves an alias. A type of a package that the docs do not show may move without one, but must keep its fields and
+// methods. If it becomes internal, some public package must give it an alias.
+//
+// To break the API on purpose, give the upgrade step in CHANGELOG.md. In the same commit, change or delete the
+// declaration in released.api, and the name in documented.txt.
 //
 // The command prints one finding a line and exits 1 when there is any.
 package main
 
 import (
-	"errors"
 	"flag"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 )
 
+// The files, in this command's directory.
+const (
+	documentedFile = "documented.txt"
+	releasedFile   = "released.api"
+)
+
 func main() {
-	name := flag.String("freeze", "", "freeze the API as the release `NAME` instead of checking it")
-	src := flag.String("src", ".", "root `directory` of the module")
-	data := flag.String("data", filepath.Join("internal", "tools", "apicheck", "testdata"), "`directory` of the frozen releases")
+	writing := flag.Bool("write", false, "replace "+releasedFile+" with the present API instead of checking it")
 	flag.Parse()
+	data := filepath.Join("internal", "tools", "apicheck")
 
 	// apidiff prints debugging text when one field has changed in two ways.
 	out := os.Stdout
@@ -40,10 +46,10 @@ func main() {
 	switch {
 	case flag.NArg() > 0:
 		err = fmt.Errorf("unexpected argument %q; the whole module is always checked", flag.Arg(0))
-	case *name != "":
-		err = freeze(*src, filepath.Join(*data, *name+".api"))
+	case *writing:
+		err = write(".", data)
 	default:
-		findings, err = check(*src, *data)
+		findings, err = check(".", data)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "apicheck:", err)
@@ -53,84 +59,52 @@ func main() {
 		fmt.Fprintln(out, f)
 	}
 	if len(findings) > 0 {
-		fmt.Fprintln(os.Stderr, "apicheck: programs written against a release must keep working; keep the old name as it was and add a new one")
+		fmt.Fprintln(os.Stderr, "apicheck: programs that follow the last release's docs must keep working. "+
+			"If the break is deliberate, give its upgrade step in CHANGELOG.md and edit "+filepath.Join(data, releasedFile))
 		os.Exit(1)
 	}
 }
 
-// freeze writes the API of the module in src to a new file.
-func freeze(src, path string) error {
+// write replaces the released API in the directory data with that of the module in src.
+func write(src, data string) error {
+	names, err := readDocumented(filepath.Join(data, documentedFile))
+	if err != nil {
+		return err
+	}
 	m, err := loadModule(src, nil)
 	if err != nil {
 		return err
 	}
-	text := takeSnapshot(m).text
-	if _, err := m.readSnapshot(path, text); err != nil {
+	if missing := names.missing(m); len(missing) > 0 {
+		return fmt.Errorf("%s lists what the module lacks: %s", documentedFile, strings.Join(missing, ", "))
+	}
+	text := takeSnapshot(m, names).documented
+	if _, err := m.readSnapshot(releasedFile, text); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-	if errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("%s exists, and a release is never frozen again; choose another name", path)
-	} else if err != nil {
-		return err
-	}
-	_, err = f.WriteString(text)
-	if err = errors.Join(err, f.Close()); err != nil {
-		return errors.Join(err, os.Remove(path))
-	}
-	return nil
+	return os.WriteFile(filepath.Join(data, releasedFile), []byte(text), 0o644)
 }
 
-// A release is a frozen API and the differences from it that are accepted.
-type release struct {
-	name    string
-	text    string
-	allowed allowList
-}
-
-func readReleases(dir string) ([]release, error) {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, fmt.Errorf("%w; run the command from the module's root", err)
-	}
-	var releases []release
-	for _, entry := range entries {
-		name, ok := strings.CutSuffix(entry.Name(), ".api")
-		if !ok {
-			continue
-		}
-		text, err := os.ReadFile(filepath.Join(dir, entry.Name()))
-		if err != nil {
-			return nil, err
-		}
-		allowed, err := readAllowList(filepath.Join(dir, name+".allow"))
-		if err != nil {
-			return nil, err
-		}
-		releases = append(releases, release{name, string(text), allowed})
-	}
-	if len(releases) == 0 {
-		return nil, fmt.Errorf("%s holds no frozen release", dir)
-	}
-	return releases, nil
-}
-
-// check compares the module in src with every release in data.
+// check compares the module in src with the released API in the directory data.
 func check(src, data string) ([]string, error) {
-	releases, err := readReleases(data)
+	names, err := readDocumented(filepath.Join(data, documentedFile))
 	if err != nil {
 		return nil, err
 	}
-	var imports []string
-	for _, r := range releases {
-		imports = append(imports, snapshotImports(r.text)...)
-	}
-	m, err := loadModule(src, imports)
+	text, err := os.ReadFile(filepath.Join(data, releasedFile))
 	if err != nil {
 		return nil, err
 	}
-	now := takeSnapshot(m)
-	current, err := m.readSnapshot("the current API", now.text)
+	m, err := loadModule(src, snapshotImports(string(text)))
+	if err != nil {
+		return nil, err
+	}
+	released, err := m.readSnapshot(releasedFile, string(text))
+	if err != nil {
+		return nil, err
+	}
+	now := takeSnapshot(m, names)
+	current, err := m.readSnapshot("the current API", now.whole)
 	if err != nil {
 		return nil, err
 	}
@@ -138,14 +112,5 @@ func check(src, data string) ([]string, error) {
 	for _, name := range now.unnamed {
 		findings = append(findings, name+" is part of the public API, but other modules cannot name it; add a public alias")
 	}
-	for _, r := range releases {
-		old, err := m.readSnapshot(r.name+".api", r.text)
-		if err != nil {
-			return nil, err
-		}
-		for _, f := range r.allowed.filter(compare(old, current)) {
-			findings = append(findings, r.name+": "+f)
-		}
-	}
-	return findings, nil
+	return append(findings, compare(released, current)...), nil
 }

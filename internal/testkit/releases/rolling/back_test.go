@@ -1,15 +1,15 @@
+//go:build e2e
+
 package rolling_test
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/testkit/harness"
-	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
 
@@ -57,11 +57,7 @@ func (c *cluster) wantDecision(b build, round string) {
 
 // takeBackup has the first node write a backup that the release can restore.
 func (c *cluster) takeBackup() {
-	args := []string{"backup", backupFile, "--config", "node1/deliberd.yaml", "--timeout", "2m"}
-	if c.old.name == releases.Third { // its backups have no archive files
-		args = append(args, "--without-archive")
-	}
-	harness.MustOutput(c.t, c.command(c.current, args...))
+	harness.MustOutput(c.t, c.command(c.current, "backup", backupFile, "--config", "node1/deliberd.yaml", "--timeout", "2m"))
 }
 
 // wantRefusal checks that a build which lacks the cluster's version does not run a node, and that
@@ -80,11 +76,7 @@ func (c *cluster) wantRefusal(p *process, b build) {
 func (c *cluster) restoreBackup(b build, archived string) {
 	restored := &cluster{t: c.t, dir: c.t.TempDir(), old: b, current: b}
 	restored.Session = &session.Session{Ctx: c.Ctx, Keys: filepath.Join(restored.dir, "node1", "keys"), Now: time.Now, Fatalf: c.t.Fatalf}
-	p := restored.addNodeOf(b, "restore", filepath.Join(c.dir, backupFile), "--as", filepath.Join(c.Keys, operator+".json"))
-	if b.name == releases.Third {
-		archive := filepath.Join(p.Data(), "archive")
-		c.must(os.CopyFS(filepath.Join(restored.dir, archive), os.DirFS(filepath.Join(c.dir, archive))))
-	}
+	restored.addNodeOf(b, "restore", filepath.Join(c.dir, backupFile), "--as", filepath.Join(c.Keys, operator+".json"))
 	_, status := restored.leader()
 	restored.Cluster = status.ClusterID
 	restored.wantVersion(b.version)

@@ -1,3 +1,5 @@
+//go:build e2e
+
 package rolling_test
 
 import (
@@ -9,11 +11,8 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
 
-// latest is the release from which the upgrade of every test run starts.
-const latest = "09c0903"
-
-// versions are the highest state-machine versions that the releases support.
-var versions = map[string]string{releases.Third: "2", releases.Fourth: "3", latest: "4"}
+// latest is the release from which the upgrade starts. Clusters cannot mix the current build with earlier ones.
+const latest = releases.Sixth
 
 // build is one of the two programs.
 type build struct {
@@ -33,10 +32,6 @@ func buildCurrent(t testing.TB) build {
 }
 
 // buildRelease skips the test if there is neither a ready program nor the commit.
-func buildRelease(t testing.TB, commit string) build {
-	b := newBuild(t, commit, releases.Program(t, commit))
-	if b.version != versions[commit] {
-		t.Fatalf("%s supports state-machine version %s, want %s", b, b.version, versions[commit])
-	}
-	return b
+func buildRelease(t testing.TB) build {
+	return newBuild(t, "the release "+latest, releases.Program(t, latest))
 }

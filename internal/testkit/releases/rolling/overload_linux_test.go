@@ -1,3 +1,5 @@
+//go:build e2e
+
 package rolling_test
 
 import (
@@ -13,7 +15,6 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/testkit/harness"
-	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -28,8 +29,7 @@ var (
 //
 //	go test -run '^$' -bench Overload/current -benchtime 1x -v . -busy-loops 10
 func BenchmarkOverload(b *testing.B) {
-	release := func(t testing.TB) build { return buildRelease(t, releases.Third) }
-	for name, program := range map[string]func(testing.TB) build{"current": buildCurrent, "release": release} {
+	for name, program := range map[string]func(testing.TB) build{"current": buildCurrent, "release": buildRelease} {
 		b.Run(name, func(b *testing.B) {
 			program := program(b)
 			c := found(b.Context(), b, program, program)

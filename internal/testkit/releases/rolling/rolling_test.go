@@ -1,3 +1,5 @@
+//go:build e2e
+
 package rolling_test
 
 import (
@@ -10,7 +12,6 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
@@ -18,22 +19,11 @@ import (
 // runLimit bounds all waits together, so that a stuck test says what it has waited for.
 const runLimit = 8 * time.Minute
 
+// The test replaces the nodes of the release, goes back to it, replaces them again, and switches the state-machine
+// version.
 func TestFourNodesAreUpgradedOneAtATimeUnderLoadAndLoseNoWrite(t *testing.T) {
-	testmode.E2E(t)
-	upgradeFrom(t, latest, testmode.Size(shortInterval, campaignInterval))
-}
-
-func TestFourNodesAreUpgradedFromTheEarlierReleases(t *testing.T) {
-	testmode.LongOnly(t)
-	for _, commit := range []string{releases.Fourth, releases.Third} {
-		t.Run(commit, func(t *testing.T) { upgradeFrom(t, commit, campaignInterval) })
-	}
-}
-
-// upgradeFrom replaces the nodes of a release, goes back to it, replaces them again, and switches
-// the state-machine version.
-func upgradeFrom(t *testing.T, commit string, writeInterval time.Duration) {
-	old, current := buildRelease(t, commit), buildCurrent(t)
+	writeInterval := testmode.Size(shortInterval, campaignInterval)
+	old, current := buildRelease(t), buildCurrent(t)
 	if current.version == old.version {
 		t.Fatalf("%s supports state-machine version %s, want a later one than %s", current, current.version, old)
 	}
@@ -98,7 +88,7 @@ func upgradeFrom(t *testing.T, commit string, writeInterval time.Duration) {
 	for _, r := range []session.Round{before, decisions.round, after} {
 		export := c.saveExport(current, r)
 		c.verify(current, "evidence", export)
-		c.verify(old, "evidence", export) // no round has a relate edge, so all keep the release's rules
+		c.verify(old, "evidence", export)
 	}
 	if shutOut := after.Get("verdict", "shut_out"); !strings.Contains(shutOut, "dee") && !strings.Contains(shutOut, "eve") {
 		t.Errorf("the last round was resolved early, and its verdict names %q as shut out", shutOut)

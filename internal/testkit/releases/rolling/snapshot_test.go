@@ -1,3 +1,5 @@
+//go:build e2e
+
 package rolling_test
 
 import (
@@ -9,33 +11,22 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/rules/retention"
-	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestEachBuildJoinsFromASnapshotOfTheOther(t *testing.T) {
 	testmode.LongOnly(t)
-	current := buildCurrent(t)
-	for commit, signsSizes := range map[string]bool{releases.Third: false, releases.Fourth: true, latest: true} {
-		t.Run(commit, func(t *testing.T) {
-			old := buildRelease(t, commit)
-			found(runContext(t), t, old, current).exchangeSnapshots(signsSizes)
-		})
-	}
-}
-
-// exchangeSnapshots has an observer of each build join voters of the other.
-func (c *cluster) exchangeSnapshots(oldSignsSizes bool) {
+	c := found(runContext(t), t, buildRelease(t), buildCurrent(t))
 	c.Do(operator, "membership.retain", object{"after_ms": 1000})
 	c.dropFirstEntries()
-	c.wantSnapshot(c.joinObserver(c.current), fmt.Sprint("size_signed=", oldSignsSizes))
+	c.wantSnapshot(c.joinObserver(c.current))
 
 	for _, p := range c.nodes[:voters] {
 		c.stop(p, syscall.SIGTERM)
 		c.start(p, c.current)
 	}
 	c.dropFirstEntries()
-	c.wantSnapshot(c.joinObserver(c.current), "size_signed=true")
+	c.wantSnapshot(c.joinObserver(c.current))
 	c.joinObserver(c.old)
 }
 
@@ -65,8 +56,8 @@ func (c *cluster) joinObserver(b build) *process {
 	return p
 }
 
-func (c *cluster) wantSnapshot(p *process, detail string) {
-	if !strings.Contains(p.Logged(), detail) {
-		c.t.Fatalf("%s has not installed a snapshot with %s", p, detail)
+func (c *cluster) wantSnapshot(p *process) {
+	if !strings.Contains(p.Logged(), "size_signed=true") {
+		c.t.Fatalf("%s has not installed a snapshot with a signed size", p)
 	}
 }

@@ -8,17 +8,15 @@
 //	go run ./internal/testkit/releases/freeze COMMIT
 //
 // It builds the program of that commit, drives it through its commands and HTTP API,
-// and writes testdata/COMMIT. It also freezes the commit's commands, methods and routes
-// (package surface) and its Go API (internal/tools/apicheck). The tests pick all three up by
-// themselves. Never regenerate or edit a release: if a test fails, repair the code or add
-// a migration.
+// and writes testdata/COMMIT, which the tests pick up by themselves. Never regenerate or
+// edit a release: if a test fails, repair the code or add a migration.
 //
 // The script in freeze must cover what the release stores. Extend it for a new protocol or
-// file before you run it, and add each new kind of open decision to finish_test.go. Add each
-// new route to the list in package surface. A test fails unless a replayed log accepts each
-// kind of action of the release; freeze/actions.go records the rarer ones. The flag
-// -add-actions makes only that archive, for a frozen release that lacks it. To try a change
-// of the script, add -out DIR and -only ARCHIVE; -binary and -source save the builds.
+// file before you run it, and add each new kind of open decision to finish_test.go. A test
+// fails unless a replayed log accepts each kind of action of the release; freeze/actions.go
+// records the rarer ones. To try a change of the script, add -out DIR and -only ARCHIVE;
+// -binary and -source save the builds. The script drives only the program of its own time,
+// so it needs no branch for an earlier release.
 //
 // # Contents of testdata/COMMIT
 //
@@ -27,6 +25,10 @@
 //	                      invitation; a removed observer; an unused invitation; stopped cleanly
 //	four-killed.tar.zst   one founder, grown to four voters by invitation; stopped by
 //	                      SIGKILL under load (7ac96ee: while idle, as its migration requires)
+//	recovered.tar.zst     since 9907120: two founders that have recovered from the loss of two
+//	                      further voters, with a voided request, proofs, exports and a backup
+//	unsigned.tar.zst      since 9907120: three of five voters that continue without signatures
+//	                      after remove --unsigned; stopped by SIGKILL under load
 //	unequal.tar.zst       7ac96ee only: four nodes killed at different entries, some unapplied
 //	archived.tar.zst      since 7a5c163: one node with archive files, an erased name, an
 //	                      erased round and a backup; it has no raft.log
@@ -43,7 +45,9 @@
 //	                      pending reset; a passkey and its approval; requests with ids in each state;
 //	                      a team with activity and its export; a quarantine; and a room with late
 //	                      answers. Its root is also the home directory of a developer who has joined
-//	                      the team, and sso/ has the keys of a single sign-on service
+//	                      the team, and sso/ has the keys of a single sign-on service. Since 9907120 it
+//	                      also has a policy with the marks #after-0.5.0, a team's channel, approvals
+//	                      of pushes, approvals that lapse, EdDSA and RS256 passkeys, and a full room
 //	demo.tar.zst          the release's internal/demo/testdata: a recorded log and its head
 //	SHA256SUMS            checksums of the above
 //
@@ -60,7 +64,9 @@
 // Since 7a5c163 the clusters one, four-clean and four-killed also hold a gate's consumed,
 // approved and waiting calls, devices, an OAuth grant, a pack and an open room. Of these
 // clusters, four-clean has the backup. Since a946225 they also hold a standing approval, a revoked
-// one, and an open and an ended round under one-vote.
+// one, and an open and an ended round under one-vote. Since 9907120 they hold open and ended
+// merit rounds that have spent all credit, and a trust file; four-clean holds a pending change
+// of the membership.
 //
 // The archives leave out the zeros at the end of each file; use [Unpack], which restores them.
 // All keys and tokens in the archives were made for them and protect nothing.

@@ -18,6 +18,8 @@ var finishers = map[string]func(c *cluster, id string){
 	"deliberatic/collecting":          finishCollecting,
 	"deliberatic/governed-collecting": finishCollecting,
 	"deliberatic/one-vote":            finishOneVote,
+	"deliberatic/merit-collecting":    finishMerit,
+	"deliberatic/merit-charged":       finishOverruling,
 	"deliberatic/confirming": func(c *cluster, id string) {
 		r := c.round(id)
 		r.Confirm(true, "cyd", "dee") // a majority with ada
@@ -65,6 +67,10 @@ var finishers = map[string]func(c *cluster, id string){
 		c.awaitField("converged", "ada", "bounce.get", object{"run": id}, "outcome")
 	},
 	"coalition/running": finishCoalition,
+	"membership/limit": func(c *cluster, id string) {
+		c.Do("second", "membership.approve", object{"change": id}) // the first operator's approval is stored
+		c.awaitField(fmt.Sprint(session.StorageLimit), "second", "membership.usage", object{"principal": "second"}, "accounts", 0, "total_bytes")
+	},
 }
 
 // finishOpenDecisions goes in reverse alphabetical order, so that ACP proposals come
@@ -98,7 +104,9 @@ func (c *cluster) awaitNorth(r session.Round, path string) {
 	if got, want := r.Get("verdict", "answer")+" "+r.Get("verdict", "path"), "north "+path; got != want {
 		c.t.Errorf("round %s has the answer and path %q, want %q", r.ID, got, want)
 	}
-	c.Read("ada", "deliberatic.export", object{"round": r.ID})
+	if !c.Ordered { // an export needs signatures
+		c.Read("ada", "deliberatic.export", object{"round": r.ID})
+	}
 }
 
 func finishCollecting(c *cluster, id string) {

@@ -24,11 +24,20 @@ const Third = "7a5c163"
 // ids, quarantines and late answers in rooms.
 const Fourth = "a946225"
 
+// Fifth is the last release without merit rounds, approvals that lapse or that a git server uses up, and limits in
+// rooms.
+const Fifth = "09c0903"
+
+// Sixth is the first release at state-machine version 5.
+const Sixth = "9907120"
+
 // Names of a release's archives.
 const (
 	One        = "one"
 	FourClean  = "four-clean"
 	FourKilled = "four-killed"
+	Recovered  = "recovered"
+	Unsigned   = "unsigned"
 	Unequal    = "unequal"
 	Archived   = "archived"
 	Home       = "home"

@@ -3,68 +3,52 @@ package releases_test
 import (
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
-	"github.com/deliberd/deliberd/internal/testkit/releases/surface"
 )
 
-// unrecorded gives, by release and kind of action, the reason why no log holds that kind.
-// So far the logs hold every kind.
-var unrecorded = map[string]map[string]string{}
-
-// A replay guards only the rules that its log reaches.
+// A replay guards only the rules that its log reaches. The kinds of a release are those of its state-machine version.
 func TestEveryKindOfActionOfAReleaseIsAcceptedInAReplayedLog(t *testing.T) {
 	t.Parallel()
-	surfaces, err := surface.Releases()
+	machine, err := standard.New(nil, nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, commit := range releases.Commits() {
-		if commit == releases.First || commit == releases.Second {
-			continue
-		}
+	for _, commit := range releases.CommitsWith(releases.Actions) {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
-			accepted := acceptedInRelease(t, commit)
-			kinds := kindsOf(surfaces[commit])
-			for _, kind := range kinds {
-				if !accepted[kind] && unrecorded[commit][kind] == "" {
-					t.Errorf("no log accepts %s: add it to the script in freeze/actions.go before you commit the release", kind)
-				}
-			}
-			for kind := range unrecorded[commit] {
-				if accepted[kind] || !slices.Contains(kinds, kind) {
-					t.Errorf("%s needs no exception", kind)
-				}
-			}
-			for kind := range accepted {
-				if !slices.Contains(kinds, kind) {
-					t.Errorf("a log accepts %s, which is not among the release's %d kinds", kind, len(kinds))
+			version, accepted := acceptedInRelease(t, commit)
+			for _, kind := range kindsAt(machine, version) {
+				if !accepted[kind] {
+					t.Errorf("no log accepts %s at version %d: declare a new kind with machine.Since, "+
+						"or add it to the script in freeze/actions.go before you commit the release", kind, version)
 				}
 			}
 		})
 	}
 }
 
-// kindsOf lists the methods that take a signed action of their own name.
-func kindsOf(s surface.Surface) (kinds []string) {
-	for _, item := range slices.Sorted(maps.Keys(s)) {
-		if kind, ok := strings.CutPrefix(item, "rpc "); ok && s[item][`params.kind ="`+kind+`"`] {
-			kinds = append(kinds, kind)
+// kindsAt lists the kinds of action that the program of a release with this state-machine version can be made to log.
+func kindsAt(machine *fsm.FSM, version uint64) (kinds []string) {
+	for _, kind := range machine.Kinds() {
+		if kind.Since <= version {
+			kinds = append(kinds, kind.Name)
 		}
 	}
-	return kinds
+	if version <= servedVersion { // later releases refuse the names of the first one at their API
+		return append(kinds, "cluster.invite", "cluster.approve", "cluster.remove")
+	}
+	// Only a cluster that was founded at version 3 or earlier restates its voters, and later releases found none.
+	return slices.DeleteFunc(kinds, func(kind string) bool { return kind == "membership.restate" })
 }
 
-// acceptedInRelease returns the kinds of action that a release's logs accept at its own state-machine version.
-func acceptedInRelease(t *testing.T, commit string) map[string]bool {
-	accepted := map[string]bool{}
-	var version uint64
+// acceptedInRelease returns a release's state-machine version, and the kinds of action that its logs accept at it.
+func acceptedInRelease(t *testing.T, commit string) (version uint64, accepted map[string]bool) {
+	accepted = map[string]bool{}
 	for _, name := range []string{releases.FourClean, releases.Team} { // the other clusters add no kind
 		if slices.Contains(releases.CommitsWith(name), commit) {
 			f := unpack(t, commit, name)
@@ -77,7 +61,7 @@ func acceptedInRelease(t *testing.T, commit string) map[string]bool {
 		recording, head := f.readLog(name)
 		maps.Copy(accepted, f.acceptedKinds(version, recording, head))
 	}
-	return accepted
+	return version, accepted
 }
 
 // acceptedKinds returns the kinds of action that a log accepts at a state-machine version, up to

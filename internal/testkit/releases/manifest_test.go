@@ -26,7 +26,7 @@ func TestFrozenFilesAreUnchanged(t *testing.T) {
 			t.Errorf("the files of %s have the checksums\n%s(%v), want\n%srestore them from git", e.Name(), got, err, want)
 		}
 	}
-	for _, commit := range []string{First, Second, Third, Fourth, "09c0903"} {
+	for _, commit := range []string{First, Second, Third, Fourth, Fifth, Sixth} {
 		if !slices.Contains(Commits(), commit) {
 			t.Errorf("the releases are %v, want %s among them", Commits(), commit)
 		}

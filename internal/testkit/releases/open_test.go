@@ -15,7 +15,6 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 	"github.com/deliberd/deliberd/merkle"
-	"github.com/deliberd/deliberd/proof/evidence"
 )
 
 func TestTodaysNodesContinueTheClustersOfEveryRelease(t *testing.T) {
@@ -59,6 +58,9 @@ func TestTodaysNodesContinueTheClustersOfEveryRelease(t *testing.T) {
 // migratedVersion is the state-machine version that a cluster at version 1 takes by itself.
 const migratedVersion = 2
 
+// servedVersion is the lowest state-machine version at which a cluster serves clients.
+const servedVersion = 5
+
 func (c *cluster) awaitVersion(version uint64) {
 	c.awaitField(fmt.Sprint(version), "operator", "membership.members", object{}, "fsm_version")
 }
@@ -84,10 +86,8 @@ func (c *cluster) upgrade() {
 func (c *cluster) compareQueries() {
 	for i, q := range c.Queries {
 		q = c.current(q)
-		at, err := client.New([]string{c.URLs[i%len(c.URLs)]}, client.As(c.Client(q.As).Me()))
-		c.must(err)
 		var got json.RawMessage
-		err = at.Query(c.Ctx, q.Method, q.Params, &got)
+		err := c.ClientAt(q.As, c.URLs[i%len(c.URLs)]).Query(c.Ctx, q.Method, q.Params, &got)
 		what := fmt.Sprintf("%s %s as %s", q.Method, q.Params, q.As)
 		switch {
 		case (err == nil) != (q.Refusal == "") || client.CodeOf(err) != q.Refusal:
@@ -100,7 +100,7 @@ func (c *cluster) compareQueries() {
 
 func (c *cluster) compareEvents() {
 	rest := c.Events
-	for event, err := range c.Client("operator").Events(c.Ctx, 0, false) {
+	for event, err := range c.Stream("operator") {
 		c.must(err)
 		got, err := json.Marshal(event)
 		c.must(err)
@@ -162,7 +162,7 @@ func (c *cluster) exportAgain() {
 		if c.first { // it did not keep the signed actions
 			continue
 		}
-		if _, err := evidence.Verify(export, c.genesis); err != nil {
+		if _, err := c.verifyExport(export); err != nil {
 			c.t.Errorf("today's export of %s does not verify: %v", name, err)
 		}
 	}
@@ -176,7 +176,7 @@ func (c *cluster) decideContestedRound() {
 	r.Done(session.Agents...)
 	r.AwaitPhase("verdict")
 	c.agree()
-	report, err := evidence.Verify(c.Read("ada", "deliberatic.export", object{"round": r.ID}), c.genesis)
+	report, err := c.verifyExport(c.Read("ada", "deliberatic.export", object{"round": r.ID}))
 	c.must(err)
 	if report.Verdict.Winner != r.Strong || report.Certificate == nil || len(report.Certificate.Signers) < len(c.nodes)*2/3+1 {
 		c.t.Errorf("the new round proves the winner %s with the certificate %+v, want %s with a quorum of %d voters",
@@ -188,7 +188,7 @@ func (c *cluster) decideContestedRound() {
 
 // proveEvents has the nodes prove recorded events from the genesis.
 func (c *cluster) proveEvents(events ...json.RawMessage) {
-	prover, err := client.New(c.URLs, client.As(c.Client("operator").Me()), client.Proven())
+	prover, err := client.New(c.URLs, client.As(c.Client("operator").Me()), client.Proven(), client.AcceptRecovery(c.recoveries()...))
 	c.must(err)
 	for _, event := range events {
 		var old api.Record

@@ -10,6 +10,8 @@ import (
 
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/rules/trustfile"
+	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 	"github.com/deliberd/deliberd/merkle"
 	"github.com/deliberd/deliberd/proof"
@@ -25,6 +27,10 @@ func TestTheExportsAndProofsOfEveryReleaseVerify(t *testing.T) {
 			f.verifyBounceRun()
 			f.verifyCoalitionLogs()
 		}
+	})
+	forEachRelease(t, releases.Recovered, func(f *fixture) {
+		f.verifyRounds()
+		f.verifyProofs()
 	})
 }
 
@@ -65,7 +71,7 @@ func (f *fixture) verifyRounds() {
 		export := f.read("files", "deliberatic", name)
 		if f.first { // it exported the chain alone
 			_, err = merkle.Verify(export, &root)
-		} else if report, problem := evidence.Verify(export, f.genesis); problem != nil {
+		} else if report, problem := f.verifyExport(export); problem != nil {
 			err = problem
 		} else if report.Verdict.EvidenceRoot != root.String() {
 			f.t.Errorf("%s proves the root %s, want %s", name, report.Verdict.EvidenceRoot, root)
@@ -76,6 +82,13 @@ func (f *fixture) verifyRounds() {
 	}
 }
 
+// recoveries lists the hashes of the recoveries that a verifier must accept.
+func (f *fixture) recoveries() []string { return strings.Fields(f.Recovery) }
+
+func (f *fixture) verifyExport(export []byte) (*evidence.Report, error) {
+	return evidence.VerifyAccepting(export, f.genesis, f.recoveries())
+}
+
 // check verifies a proof under a checkpoint, or from the genesis if that is empty.
 func (f *fixture) check(text []byte, checkpoint string) *proof.Checked {
 	f.t.Helper()
@@ -83,6 +96,7 @@ func (f *fixture) check(text []byte, checkpoint string) *proof.Checked {
 	f.must(err)
 	trust, err := proof.NewTrust(f.genesis)
 	f.must(err)
+	trust.AcceptRecoveries(func(hash string) bool { return hash == f.Recovery })
 	var checked *proof.Checked
 	if checkpoint == "" {
 		checked, err = trust.Check(p)
@@ -108,6 +122,20 @@ func (f *fixture) verifyProofs() {
 		want := f.event(map[string]string{"index": subject})
 		f.compare(name, "proof", checked.Record.Data, []byte(session.Field(want, "data")))
 	}
+	if f.genesis.FSMVersion() >= servedVersion { // earlier releases wrote no trust files
+		f.verifyUnderTrustFile()
+	}
+}
+
+func (f *fixture) verifyUnderTrustFile() {
+	file, err := trustfile.Parse(f.read(releases.TrustFile))
+	f.must(err)
+	trust, err := file.Trust(f.recoveries())
+	f.must(err)
+	p, err := proof.Parse(f.read("files", "proofs", "answer.genesis.proof"))
+	f.must(err)
+	_, err = trust.Check(p)
+	f.must(err)
 }
 
 func (f *fixture) verifyBounceRun() {

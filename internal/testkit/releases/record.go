@@ -9,11 +9,13 @@ import (
 
 // Files of a cluster's archive.
 const (
-	RecordFile  = "record.json"
-	RaftLogFile = "raft.log"
-	BackupFile  = "files/cluster.backup"
-	PolicyFile  = "gate/gate.yaml"
-	AuditFile   = "gate/gate.audit.jsonl"
+	RecordFile   = "record.json"
+	RaftLogFile  = "raft.log"
+	BackupFile   = "files/cluster.backup"
+	DocumentFile = "files/report.txt" // from which the participants of merit rounds quote
+	TrustFile    = "files/proofs/trust.json"
+	PolicyFile   = "gate/gate.yaml"
+	AuditFile    = "gate/gate.audit.jsonl"
 )
 
 // PassphraseFile is in the archive [Hook], and decrypts its identity files.
@@ -21,11 +23,12 @@ const PassphraseFile = "passphrase"
 
 // Files of the archive [Team].
 const (
-	ActivityFile     = "files/activity.csv" // its proofs are beside it, in activity.jsonl
-	PasskeyProofFile = "files/passkey.proof"
-	PasskeyKeysFile  = "files/passkey.keys"
-	JoinedFile       = "share/deliberd/team/joined.json" // names the laptop's configuration, under HookHome
-	SSOFile          = "sso/sso.yaml"
+	ActivityFile        = "files/activity.csv" // its proofs are beside it, in activity.jsonl
+	PasskeyProofFile    = "files/passkey.proof"
+	PasskeyKeysFile     = "files/passkey.keys"
+	AlgorithmsProofFile = "files/algorithms.proof"          // of an approval by an EdDSA and an RS256 passkey
+	JoinedFile          = "share/deliberd/team/joined.json" // names the laptop's configuration, under HookHome
+	SSOFile             = "sso/sso.yaml"
 )
 
 // Record describes a frozen cluster, and what its release answered before it stopped.
@@ -70,20 +73,32 @@ type Record struct {
 	// Change is a body of registry.set_domain that lacks only the agreement of "ben".
 	Change json.RawMessage `json:"change,omitempty"`
 	// Quarantine is a running Coalition that has quarantined the member in members/fair-tom.
-	Quarantine string   `json:"quarantine,omitempty"`
-	Potluck    *Potluck `json:"potluck,omitempty"`
+	Quarantine string `json:"quarantine,omitempty"`
+	// Potluck has an agreed plan, for which Ann answered in time. Lea and Max joined after the plan: Lea took the
+	// open place, and Max cannot come.
+	Potluck *Event `json:"potluck,omitempty"`
+
+	// The fields below are empty up to the release [Fifth].
+
+	// Party has a limit of three people. Anne, who has renamed herself, brings a companion, so Max waits for a place.
+	Party *Event `json:"party,omitempty"`
+	// Pushes are the rounds that have approved a push, by the state of that approval: "open", "used" or "ended".
+	Pushes map[string]string `json:"pushes,omitempty"`
+	// Recovery is the hash of the cluster's recovery.
+	Recovery string `json:"recovery,omitempty"`
+	// Lost are the voters that stopped before the others, and that Nodes leaves out.
+	Lost []Node `json:"lost,omitempty"`
 }
 
-// Potluck is a room with an agreed plan. Mia owns it, and Ann answered in time. Lea and Max
-// joined after the plan: Lea took the open place, and Max cannot come.
-type Potluck struct {
+// Event is a room whose people have answered once. Mia owns it.
+type Event struct {
 	ID         string `json:"id"`
 	Code       string `json:"code"`
-	Passphrase string `json:"passphrase"` // with which Mia returns
+	Passphrase string `json:"passphrase,omitempty"` // with which Mia returns to the potluck
 	// Tokens and Overviews have each person's viewer token, and the last overview that they saw.
 	Tokens    map[string]string          `json:"tokens"`
 	Overviews map[string]json.RawMessage `json:"overviews"`
-	Grant     *Grant                     `json:"grant"` // of an MCP client for Lea's seat
+	Grant     *Grant                     `json:"grant,omitempty"` // of an MCP client for Lea's seat at the potluck
 }
 
 // Push is what a browser of "kim" keeps of its push subscription.

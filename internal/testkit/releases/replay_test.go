@@ -22,7 +22,9 @@ func TestTheRaftLogOfEveryClusterReplaysToItsHead(t *testing.T) {
 	t.Parallel()
 	replay := func(f *fixture) { f.replay(f.read(releases.RaftLogFile), f.Head) }
 	forEachFixture(t, replay)
-	forEachRelease(t, releases.Team, replay)
+	for _, name := range []string{releases.Team, releases.Recovered, releases.Unsigned} {
+		forEachRelease(t, name, replay)
+	}
 }
 
 func TestTheRecordedDemoOfEveryReleaseReplaysToItsHead(t *testing.T) {

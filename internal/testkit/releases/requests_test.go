@@ -12,24 +12,29 @@ var storedRequests = map[string]struct {
 	status, result string
 	next           func(*cluster, session.Request)
 }{
-	"pending":          {"pending", "", approveAndRun("ben")}, // ada's yes is stored
-	"asked-again":      {"pending", "", approveAndRun("ada", "ben")},
-	"unanswered":       {"pending", "", approveAndRun("cyd")},
-	"passkey-pending":  {"pending", "", (*cluster).wantUnapproved}, // until usePasskey
-	"approved":         {"approved", "", (*cluster).runOnce},
-	"allowed":          {"approved", "", (*cluster).runOnce},
-	"passkey-approved": {"approved", "", (*cluster).runOnce},
-	"emergency":        {"emergency", "", acknowledgeAndRun},
-	"acknowledged":     {"emergency", "", (*cluster).runOnce},
-	"standing":         {"standing", "", (*cluster).runOnce},
-	"started":          {"approved", "unknown", (*cluster).finishStarted},
-	"failed":           {"approved", "failed", (*cluster).finishStarted}, // a failure can be corrected
-	"ran":              {"approved", "ran", (*cluster).wantStarted},
-	"not_run":          {"approved", "not_run", (*cluster).wantStarted},
-	"rejected":         {"rejected", "", askAgainAndRun},
-	"vetoed":           {"vetoed", "", (*cluster).wantUnapproved},
-	"timed-out":        {"timed-out", "", (*cluster).wantUnapproved},
-	"withdrawn":        {"withdrawn", "", (*cluster).wantUnapproved},
+	"pending":             {"pending", "", approveAndRun("ben")}, // ada's yes is stored
+	"asked-again":         {"pending", "", approveAndRun("ada", "ben")},
+	"unanswered":          {"pending", "", approveAndRun("cyd")},
+	"passkey-pending":     {"pending", "", (*cluster).wantUnapproved}, // until usePasskey
+	"approved":            {"approved", "", (*cluster).runOnce},
+	"allowed":             {"approved", "", (*cluster).runOnce},
+	"passkey-approved":    {"approved", "", (*cluster).runOnce},
+	"emergency":           {"emergency", "", acknowledgeAndRun},
+	"acknowledged":        {"emergency", "", (*cluster).runOnce},
+	"standing":            {"standing", "", (*cluster).runOnce},
+	"started":             {"approved", "unknown", (*cluster).finishStarted},
+	"failed":              {"approved", "failed", (*cluster).finishStarted}, // a failure can be corrected
+	"ran":                 {"approved", "ran", (*cluster).wantStarted},
+	"not_run":             {"approved", "not_run", (*cluster).wantStarted},
+	"rejected":            {"rejected", "", askAgainAndRun},
+	"vetoed":              {"vetoed", "", (*cluster).wantUnapproved},
+	"timed-out":           {"timed-out", "", (*cluster).wantUnapproved},
+	"algorithms-approved": {"approved", "", (*cluster).runOnce},
+	"algorithms-pending":  {"pending", "", approveWithOtherPasskeys},
+	"limited":             {"approved", "", (*cluster).runOnce},
+	"lapsed":              {"withdrawn", "", wantLapsed("approval_lapsed")},
+	"revoked":             {"withdrawn", "", wantLapsed("approval_revoked")},
+	"withdrawn":           {"withdrawn", "", (*cluster).wantUnapproved},
 }
 
 func (c *cluster) request(id string) session.Request {
@@ -38,11 +43,11 @@ func (c *cluster) request(id string) session.Request {
 
 // continueRequests checks that each request has kept its state and its id, and takes it further.
 func (c *cluster) continueRequests() {
-	if len(c.Requests) != len(storedRequests) {
-		c.t.Fatalf("the release has stored the requests %q; list them all in storedRequests", c.Requests)
-	}
 	for _, id := range c.Requests {
 		r, want := c.request(id), storedRequests[id]
+		if want.next == nil {
+			c.t.Fatalf("nothing continues the request %s; add it to storedRequests", id)
+		}
 		if status, result := r.Get("status"), r.Get("result"); status != want.status || result != want.result {
 			c.t.Fatalf("the request %s has the status %q and the result %q, want %q and %q", id, status, result, want.status, want.result)
 		}
@@ -59,6 +64,17 @@ func approveAndRun(approvers ...string) func(*cluster, session.Request) {
 	}
 }
 
+func approveWithOtherPasskeys(c *cluster, r session.Request) {
+	c.DoWithPasskey(session.EdDSAHolder, "agora.vote", r.Ballot("yes"))
+	c.wantUnapproved(r)
+	c.DoWithPasskey(session.RSAHolder, "agora.vote", r.Ballot("yes"))
+	c.runOnce(r)
+}
+
+func wantLapsed(code string) func(*cluster, session.Request) {
+	return func(c *cluster, r session.Request) { c.refused(code, r.By, "gate.start", r.Body(nil)) }
+}
+
 func acknowledgeAndRun(c *cluster, r session.Request) {
 	c.Do("ben", "agora.acknowledge", object{"roundId": r.Get("subject")})
 	c.runOnce(r)
@@ -70,8 +86,8 @@ func askAgainAndRun(c *cluster, r session.Request) {
 	approveAndRun("ada", "ben")(c, r)
 }
 
-// askAgainAfterRestore continues the request that the release's restore has voided.
-func (c *cluster) askAgainAfterRestore() {
+// askAgainAfterVoiding continues the request that the release's restore or recovery has voided.
+func (c *cluster) askAgainAfterVoiding() {
 	r := session.Request{Session: c.Session, By: "ada", ID: "voided"}
 	c.wantUnapproved(r)
 	c.askAgain(r, object{"voters": []string{"ben"}})

@@ -34,7 +34,7 @@ func TestTodaysNodeContinuesTheRestoredClusterAndThePushSubscriptionOfEveryRelea
 		c.upgrade() // with the operator's last key
 		c.finishOpenDecisions()
 		if f.Requests != nil {
-			c.askAgainAfterRestore()
+			c.askAgainAfterVoiding()
 		}
 
 		proposed := c.Do("ada", "agora.propose", object{

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 	"github.com/deliberd/deliberd/proof"
@@ -29,6 +30,12 @@ func TestTodaysNodeContinuesTheDomainsRequestsAndRoomOfEveryRelease(t *testing.T
 		c.usePins()
 		c.continueRequests()
 		c.usePasskey()
+		if f.Party != nil {
+			f.requireOtherPasskeys()
+			c.wantMarkedPolicy()
+			c.continuePushes() // before the change of their domain's record, which would end them
+			c.continueParty()
+		}
 		c.completeChange()
 		c.endQuarantine()
 		c.continuePotluck()
@@ -69,6 +76,44 @@ func (f *fixture) requirePasskey(text []byte) {
 	f.must(err)
 }
 
+// requireOtherPasskeys verifies the approval by an EdDSA and an RS256 passkey.
+func (f *fixture) requireOtherPasskeys() {
+	checked := f.check(f.read(releases.AlgorithmsProofFile), "")
+	_, err := checked.Require(proof.Expected{
+		SHA256: session.Field(checked.Record.Data, "approval", "call_sha256"), Rule: session.OtherPasskeys, Approvals: 2,
+	})
+	f.must(err)
+}
+
+// wantMarkedPolicy checks that the lines of the team's stored policy that look like comments are in force.
+func (c *cluster) wantMarkedPolicy() {
+	text := session.Field(c.Read("operator", "registry.domain", object{"domain": "team.agents"}), "record", "policy")
+	rules, err := policy.Parse([]byte(text))
+	c.must(err)
+	if !strings.Contains(text, "\n#after-0.5.0 git:") || rules.Git == nil {
+		c.t.Errorf("the team's policy has no marked key git in force:\n%s", text)
+	}
+}
+
+// continuePushes has the git server use the open approval once, and neither of the others.
+func (c *cluster) continuePushes() {
+	c.refused("already_started", session.GitServer, "gate.redeem", c.Redemption("used"))
+	c.refused("approval_revoked", session.GitServer, "gate.redeem", c.Redemption("ended"))
+	redeemed := c.Do(session.GitServer, "gate.redeem", c.Redemption("open")).Result
+	if session.Field(redeemed, "subject") != c.Pushes["open"] {
+		c.t.Errorf("the git server has used %s, want the approval %s", redeemed, c.Pushes["open"])
+	}
+	c.refused("already_started", session.GitServer, "gate.redeem", c.Redemption("open"))
+}
+
+// continueParty has Anne come alone, which gives Max her companion's place.
+func (c *cluster) continueParty() {
+	mia := c.guest(c.Party, "Mia")
+	mia.AwaitField("1", "overview", "people", 2, "waiting")
+	c.guest(c.Party, "Anne").Post("/v1/room/answer", object{"brings": 0})
+	mia.AwaitField("yes", "overview", "people", 2, "coming")
+}
+
 // completeChange adds the one agreement that the pending change lacks, and calls off the pending reset.
 func (c *cluster) completeChange() {
 	var change object
@@ -96,13 +141,18 @@ func (c *cluster) endQuarantine() {
 	c.Await(func() error { return say(tom) }) // the release counts once the host has signed its notice
 }
 
-func (c *cluster) guest(name string) session.Viewer {
-	return session.Viewer{Session: c.Session, URL: "http://" + c.Nodes[0].HTTP, Token: c.Potluck.Tokens[name]}
+func (c *cluster) guest(room *releases.Event, name string) session.Viewer {
+	return session.Viewer{Session: c.Session, URL: "http://" + c.Nodes[0].HTTP, Token: room.Tokens[name]}
 }
 
 func (c *cluster) compareOverviews() {
-	for name, want := range c.Potluck.Overviews {
-		c.compare(name+"'s overview", "overview", c.guest(name).Overview(), want)
+	for _, room := range []*releases.Event{c.Potluck, c.Party} {
+		if room == nil {
+			continue
+		}
+		for name, want := range room.Overviews {
+			c.compare(name+"'s overview", "overview", c.guest(room, name).Overview(), want)
+		}
 	}
 }
 
@@ -110,9 +160,9 @@ func (c *cluster) compareOverviews() {
 // owner returns with her passphrase, and Lea's MCP client refreshes its token. Nobody signs anything,
 // because requests for consent expire by the system's clock.
 func (c *cluster) continuePotluck() {
-	node, mia := "http://"+c.Nodes[0].HTTP, c.guest("Mia")
+	node, mia := "http://"+c.Nodes[0].HTTP, c.guest(c.Potluck, "Mia")
 	slot := session.Field(c.Potluck.Overviews["Max"], "times", 0, "id")
-	c.guest("Max").Post("/v1/room/answer", object{"times": object{slot: "yes"}, "share": true})
+	c.guest(c.Potluck, "Max").Post("/v1/room/answer", object{"times": object{slot: "yes"}, "share": true})
 	mia.AwaitField("yes", "overview", "people", 3, "coming")
 	overview := mia.Overview()
 	place := []byte(session.Field(overview, "jobs", 1, "places", 0))

@@ -1,13 +1,9 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"crypto/rand"
 	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
 	"log"
 	"os"
 	"path/filepath"
@@ -17,31 +13,6 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
-
-// addActions adds the archive releases.Actions to a release, and changes no other archive.
-func addActions(ctx context.Context, revision string, o options) (err error) {
-	defer catch(&err)
-	commit := shortCommit(ctx, revision)
-	target := mkdir(o.out, fixturesDir, commit)
-	archive, manifest := filepath.Join(target, releases.Actions+releases.Extension), filepath.Join(target, releases.ManifestFile)
-	if _, err := os.Stat(archive); !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s exists: an archive is never frozen again", archive)
-	}
-	listed, _ := os.ReadFile(manifest) // an empty directory has none
-	if !bytes.Equal(listed, must(releases.Manifest(os.DirFS(target)))) {
-		return fmt.Errorf("the files in %s do not match their checksums: restore them from git", target)
-	}
-	work := must(os.MkdirTemp("", "freeze-"))
-	defer os.RemoveAll(work)
-	r := checkOut(ctx, commit, o, work)
-	if !r.recent {
-		return fmt.Errorf("the script needs a release after %s", releases.Second)
-	}
-	dir := mkdir(work, releases.Actions)
-	r.makeActions(ctx, dir)
-	pack(dir, target, releases.Actions)
-	return os.WriteFile(manifest, must(releases.Manifest(os.DirFS(target))), 0o644)
-}
 
 // recorded is the entries of a stopped cluster, and the last head that it reported.
 type recorded struct {
@@ -56,12 +27,10 @@ func (r release) makeActions(ctx context.Context, dir string) {
 	r.writeLog(ctx, dir, "erasure", (*cluster).recordErasure)
 	r.writeLog(ctx, dir, "coalitions", (*cluster).recordCoalitions)
 	r.writeLog(ctx, dir, "membership", (*cluster).recordMembership)
-	if r.hooks {
-		r.writeLog(ctx, dir, "clock", (*cluster).recordClock)
-	}
-	if r.teams {
-		r.writeLog(ctx, dir, "upgrade", (*cluster).recordUpgrade)
-	}
+	r.writeLog(ctx, dir, "merit", (*cluster).recordMerit)
+	r.writeLog(ctx, dir, "replacement", (*cluster).recordReplacement)
+	r.writeLog(ctx, dir, "clock", (*cluster).recordClock)
+	r.writeLog(ctx, dir, "upgrade", (*cluster).recordUpgrade)
 }
 
 func (r release) writeLog(ctx context.Context, dir, name string, script func(*cluster) recorded) {

@@ -21,7 +21,7 @@ func (c *cluster) recordClock() recorded {
 	shift("120")
 	c.propose("ada", object{"timeoutMs": tenYearsMS})
 	shift("0")
-	for event, err := range c.Client("operator").Events(c.Ctx, 0, false) {
+	for event, err := range c.Stream("operator") {
 		check(err)
 		if event.Type == "clock.set_back" {
 			break

@@ -25,9 +25,7 @@ func (c *cluster) recordCoalitions() recorded {
 	c.awaitHostKey()
 	c.admitGuests(node)
 	c.directRoom(node)
-	if c.hooks {
-		c.manageSeats()
-	}
+	c.manageSeats()
 	c.Do("operator", "coalition.renew", object{})
 	c.awaitHostKey()
 	return c.finish()

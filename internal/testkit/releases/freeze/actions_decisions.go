@@ -1,8 +1,7 @@
 package main
 
 import (
-	"net/http"
-	"net/http/httptest"
+	"encoding/json"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
@@ -19,6 +18,7 @@ func (c *cluster) recordDecisions() recorded {
 	c.abortRun()
 	c.manageWebhooks()
 	c.changeRegistry()
+	c.agreeToReset()
 	return c.finish()
 }
 
@@ -80,17 +80,13 @@ func (c *cluster) abortRun() {
 }
 
 func (c *cluster) manageWebhooks() {
-	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
-	c.Cleanup(receiver.Close)
-	hook := c.Do("ada", "webhook.add_slack", object{"url": receiver.URL, "console": c.URLs[0], "types": []string{"agora.*"}}).ActionID
+	hook := c.Do("ada", "webhook.add_slack", object{"url": c.receiver(), "console": c.URLs[0], "types": []string{"agora.*"}}).ActionID
 	c.Do("ada", "webhook.test", object{"webhook": hook})
 	c.Do("ada", "webhook.resume", object{"webhook": hook})
 	c.Do("ada", "webhook.resume", object{"webhook": hook, "after": 1})
 	c.Do("ada", "webhook.remove", object{"webhook": hook})
 	c.refuse("not_found", "ada", "webhook.test", object{"webhook": hook})
-	if c.hooks {
-		c.subscribe()
-	}
+	c.subscribe()
 }
 
 func (c *cluster) changeRegistry() {
@@ -99,4 +95,34 @@ func (c *cluster) changeRegistry() {
 	c.Do("operator", "registry.quota", object{"principal": "ben"})
 	c.Do("operator", "registry.ungrant", object{"principal": "ben", "pattern": "ops.*"})
 	c.cli("operator", "spare", "--out", "keys/new.spare.json", "--as", "operator")
+}
+
+// agreeToReset has the only pinned member waive the notice of a reset.
+func (c *cluster) agreeToReset() {
+	c.setRecord(formerRecord)
+	c.cli("domain", "claim", "former.*", "--reset", "--yes", "--as", "operator")
+	at := session.Field(c.Read("cyd", "registry.domain", object{"domain": "former.*"}), "reset", "at_ms")
+	agreed := c.Do("cyd", "registry.agree_reset", object{"claim": "former.*", "owners": c.operators, "at_ms": json.Number(at)})
+	if session.Field(agreed.Result, "done") != "true" {
+		fatalf("the reset still waits: %s", agreed.Result)
+	}
+}
+
+// recordMerit has one node decide rounds under merit and specification. Then a constitution requires merit.
+func (c *cluster) recordMerit() recorded {
+	c.found()
+	c.register()
+	c.playMerit()
+
+	r := c.OpenRound("Which region takes the ledger?", object{"tau": session.TauFast, "method": "specification"})
+	r.Act("ada", "evidence", object{"argument": r.Strong, "evidence": session.Evidence(0.9)}) // lowers the weight
+	r.Act("cyd", "support", object{"target": r.Strong, "evidence": []object{{"type": "external", "source": "https://example.org/report"}}})
+	decideFast(r)
+
+	text := strings.NewReplacer("version: 1", "version: \"1\"\nmethod: Merit").Replace(constitution)
+	c.Do("operator", "deliberatic.ratify", object{"text": text})
+	if r := c.OpenRound("Which region takes the next ledger?", nil); r.Get("round", "method") != "merit" {
+		fatalf("the constitution has not chosen the method of %s", r.Get("round"))
+	}
+	return c.finish()
 }

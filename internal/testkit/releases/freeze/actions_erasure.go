@@ -28,11 +28,8 @@ func (c *cluster) recordErasure() recorded {
 	c.Do("operator", "membership.retain", object{"after_ms": 90 * 24 * 3600 * 1000})
 	c.Do("operator", "membership.erase", object{"kind": "principal", "id": erasedPrincipal})
 	c.Do("operator", "membership.erase", object{"kind": "agora", "id": round})
-	last := 1
-	if c.hooks {
-		c.Do("operator", "membership.erase_left_behind", object{"kind": "agora", "id": "ada/before-the-restore"})
-		last++
-	}
+	c.Do("operator", "membership.erase_left_behind", object{"kind": "agora", "id": "ada/before-the-restore"})
+	const last = 2 // the index of that erasure
 	c.Await(func() error {
 		status := c.Read("operator", "retention.status", object{})
 		if session.Field(status, "erasures", last, "seq") == "" {

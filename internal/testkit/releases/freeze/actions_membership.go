@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"strconv"
 
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
@@ -13,15 +12,14 @@ func (c *cluster) recordMembership() recorded {
 	c.foundWithTwoOperators()
 	c.changeOperators()
 	c.useFormerKinds()
-	c.grow()
-	if c.hooks {
-		c.renewKeys()
-	}
+	c.grow(4)
+	c.renewKeys()
 	kill(c.nodes[3])
 	c.proposeUpgrade(c.nodes[3])
 	c.agree(c.nodes[:3]...)
 	kill(c.nodes[2])
 	c.recoverFounders()
+	c.invite("observer", "operator") // an entry of the new generation
 	return c.finish()
 }
 
@@ -86,25 +84,28 @@ func (c *cluster) proposeUpgrade(stopped *process) {
 	c.Do("second", "membership.withdraw", next)
 }
 
-// recoverFounders continues the cluster with its first two voters.
-func (c *cluster) recoverFounders() {
-	c.nodes = c.nodes[:2]
-	var reports []string
-	for _, p := range c.nodes {
-		report := p.Home + ".report"
-		c.Await(func() error { // a node refuses until it has noticed the loss
-			out, err := c.command("recover", "close", report, "--config", p.Config()).CombinedOutput()
-			if err != nil {
-				return fmt.Errorf("closing %s: %w: %s", p.Home, err, out)
-			}
-			return nil
-		})
-		reports = append(reports, report)
-	}
-	survivors := c.nodes[1].URL // cli adds the first node
-	c.cli("recover", "make", reports[0], reports[1], "--as", "operator", "--node", survivors)
-	c.cli("recover", "sign", "recovery.json", "--as", "second")
-	c.cli("recover", "apply", "recovery.json", "--as", "operator", "--node", survivors)
+// recordReplacement has two operators reject a change, set limits, and replace a voter.
+func (c *cluster) recordReplacement() recorded {
+	c.foundWithTwoOperators()
+	proposed := c.Do("operator", "membership.add_operator", object{"id": "third", "key": publicKey()}).Result
+	c.Do("second", "membership.reject", object{"change": session.Field(proposed, "change")})
+
+	quota := object{"actions_per_hour": 600_000, "bytes_per_hour": 800 << 20, "open": 500}
+	c.Do("operator", "membership.limit", object{"principal": c.nodes[0].record.ID, "quota": quota})
+	c.approve()
+	c.Do("operator", "registry.quota", object{"principal": "second", "quota": quota})
+	c.approve()
+	c.proposeLimit()
+	c.approve()
+
+	c.grow(3)
+	replaced, p := c.nodes[2], c.newProcess("successor")
+	invitation := c.cli("invite", "--role", "voter", "--replace", replaced.record.ID, "--as", "operator")
+	c.approve()
+	c.configure(p, "join", invitation)
+	c.nodes[2] = p
+	c.start(p)
+	_ = replaced.Wait() // it stops, and reports its removal
 	c.agree(c.nodes...)
-	c.invite("observer", "operator") // an entry of the new generation
+	return c.finish()
 }

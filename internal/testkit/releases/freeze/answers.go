@@ -35,7 +35,7 @@ func (c *cluster) recordQueries() {
 // recordEvents reads the log up to a last action, which has one event.
 func (c *cluster) recordEvents() {
 	last := c.Do("operator", "registry.grant", object{"principal": "ada", "pattern": "audit", "authority": "1", "trust": "1"})
-	for event, err := range c.Client("operator").Events(c.Ctx, 0, false) {
+	for event, err := range c.Stream("operator") {
 		check(err)
 		c.record.Events = append(c.record.Events, must(json.Marshal(event)))
 		if event.Seq == last.Seq {
@@ -71,14 +71,12 @@ func (c *cluster) askAboutDecisions() {
 			c.ask("ada", "deliberatic.get", object{"round": id})
 			c.ask("ada", "deliberatic.explain", object{"round": id})
 		case "agora":
-			c.ask("ada", "agora.get", object{c.roundID(): id})
-			c.ask("ada", "agora.dissents", object{c.roundID(): id})
+			c.ask("ada", "agora.get", object{"roundId": id})
+			c.ask("ada", "agora.dissents", object{"roundId": id})
 		case "acp":
 			c.ask("ada", "acp.get", object{"proposal_id": id})
-			if !c.first {
-				c.ask("dee", "acp.get", object{"proposal_id": id}) // has no clearance
-				c.ask("ada", "acp.lineage", object{"id": id})
-			}
+			c.ask("dee", "acp.get", object{"proposal_id": id}) // has no clearance
+			c.ask("ada", "acp.lineage", object{"id": id})
 		case "bounce":
 			c.ask("ada", "bounce.get", object{"run": id})
 			c.ask("dee", "bounce.get", object{"run": id}) // may not read a private run
@@ -97,31 +95,27 @@ func (c *cluster) askForLists() {
 	for _, who := range session.Agents {
 		c.ask("ada", "deliberatic.reputation", object{"agent": who})
 		c.ask("ada", "deliberatic.reputation", object{"agent": who, "domain": session.Domain})
-		c.ask("ada", "agora.dissents", object{c.spelling("agent_id", "agentId"): who})
+		c.ask("ada", "agora.dissents", object{"agentId": who})
 	}
 	for _, method := range []string{"registry.list", "registry.grants", "deliberatic.list", "agora.list"} {
 		c.ask("ada", method, nil)
 	}
 	for _, method := range []string{"membership.members", "membership.genesis", "membership.invitations", "membership.changes"} {
-		c.ask("operator", c.method(method), nil)
+		c.ask("operator", method, nil)
 	}
 	c.ask("ada", "registry.get", object{"id": "old"})
 	c.ask("ada", "registry.list", object{"kind": "human"})
 	c.ask("ada", "deliberatic.list", object{"phase": "verdict", "domain": session.Domain})
-	c.ask("ada", "agora.list", object{"status": c.spelling("open", "pending")})
-	c.ask("ada", "agora.list", object{c.spelling("status", "outcome"): "approved"})
+	c.ask("ada", "agora.list", object{"status": "pending"})
+	c.ask("ada", "agora.list", object{"outcome": "approved"})
 	c.ask("ada", "acp.list", object{"domain": session.Domain})
 	c.ask("ada", "acp.list", object{"domain": session.Domain, "status": "pending"})
-	if !c.first {
-		c.askForLaterLists()
-	}
-	if c.recent {
-		c.askForRecentLists()
-	}
+	c.askForSearches()
+	c.askAboutServices()
 }
 
-// askForLaterLists runs the queries that the first release lacks.
-func (c *cluster) askForLaterLists() {
+// askForSearches records the queries that span decisions.
+func (c *cluster) askForSearches() {
 	for _, who := range session.Agents {
 		c.ask("ada", "deliberatic.history", object{"agent": who})
 		c.ask("ada", "deliberatic.search", object{"agent": who})
@@ -138,21 +132,20 @@ func (c *cluster) askForLaterLists() {
 	c.ask("operator", "coalition.list", nil)
 }
 
-// askForRecentLists runs the queries that the second release lacks.
-func (c *cluster) askForRecentLists() {
+// askAboutServices records the queries about retention, keys, gates, quotas and rooms.
+func (c *cluster) askAboutServices() {
 	c.ask("operator", "retention.status", nil)
 	c.ask("ada", "coalition.packs", nil)
+	c.ask("operator", "membership.usage", object{"principal": "kim"})
 	for _, who := range []string{"kim", "operator"} {
 		c.ask(who, "registry.keys", object{"id": who})
 	}
 	for _, state := range slices.Sorted(maps.Keys(c.record.Calls)) {
 		c.ask("kim", "gate.get", object{"gate": "gate", "subject": c.record.Calls[state].Subject})
 	}
-	if c.hooks {
-		c.ask("ada", "gate.standing", nil)
-		c.ask("kim", "webhook.list", nil)
-		c.ask("operator", "membership.operators", nil)
-	}
+	c.ask("ada", "gate.standing", nil)
+	c.ask("kim", "webhook.list", nil)
+	c.ask("operator", "membership.operators", nil)
 	if room := c.record.Room; room != nil {
 		c.ask("operator", "coalition.get", object{"coalition": room.ID})
 	}

@@ -17,12 +17,13 @@ import (
 type cluster struct {
 	release
 	*session.Session
-	dir       string
-	operators []string
-	nodes     []*process
-	env       []string // further settings of the nodes
-	record    releases.Record
-	cleanups  []func()
+	dir          string
+	operators    []string
+	nodes        []*process
+	silentVoters int      // voters that are lost, but still members
+	env          []string // further settings of the nodes
+	record       releases.Record
+	cleanups     []func()
 }
 
 // process is one node, whose home is relative to the cluster's directory.
@@ -61,6 +62,9 @@ func (c *cluster) cli(args ...string) string {
 	if len(c.URLs) > 0 {
 		cmd.Args = append(cmd.Args, "--node", c.URLs[0])
 	}
+	if c.record.Recovery != "" {
+		cmd.Env = append(cmd.Env, "DELIBERD_ACCEPT_RECOVERY="+c.record.Recovery)
+	}
 	cmd.Stdin = strings.NewReader("yes\n")
 	return run(cmd)
 }
@@ -89,17 +93,13 @@ func (c *cluster) configure(p *process, args ...string) {
 func (c *cluster) start(p *process) {
 	cmd := c.command("run", "--config", p.Config(), "--log-level", "error")
 	cmd.Stderr = os.Stderr
-	if !c.first {
-		cmd.Env = append(cmd.Env, "DELIBERD_WEBHOOK_NETWORKS=127.0.0.1/32", "DELIBERD_PUBLIC_URL=http://"+c.nodes[0].HTTP)
-	}
-	if c.recent {
-		cmd.Env = append(cmd.Env, "DELIBERD_COALITION_START=local")
-	}
+	cmd.Env = append(cmd.Env, "DELIBERD_WEBHOOK_NETWORKS=127.0.0.1/32", "DELIBERD_PUBLIC_URL=http://"+c.nodes[0].HTTP)
+	cmd.Env = append(cmd.Env, "DELIBERD_COALITION_START=local")
 	cmd.Env = append(cmd.Env, c.env...)
 	p.Start(cmd)
 }
 
-// status is the part of a node's status that all releases have.
+// status is the part of a node's status that the script needs.
 type status struct {
 	NodeID  string        `json:"node_id"`
 	Cluster string        `json:"cluster_id"`
@@ -113,7 +113,7 @@ type status struct {
 // status asks a node, and notes its id and applied index.
 func (c *cluster) status(p *process) (status, error) {
 	var s status
-	if err := p.Call(c.Ctx, c.method("node.status"), &s); err != nil {
+	if err := p.Call(c.Ctx, "node.status", &s); err != nil {
 		return status{}, err
 	}
 	if !s.Ready {
@@ -134,7 +134,7 @@ func (c *cluster) agree(nodes ...*process) (first status) {
 			if i == 0 {
 				first = s
 			}
-			if len(s.Voters) != len(c.nodes) || s.Head != first.Head || s.Applied != first.Applied {
+			if len(s.Voters) != len(c.nodes)+c.silentVoters || s.Head != first.Head || s.Applied != first.Applied {
 				return fmt.Errorf("%s has %+v, %s has %+v", p.Home, s, nodes[0].Home, first)
 			}
 		}

@@ -24,6 +24,13 @@ rule:
   passkey: true
 `
 
+const otherPasskeysRecord = `domain: ` + session.OtherPasskeys + `
+rule:
+  groups:
+    - {need: 2, members: [` + session.EdDSAHolder + `, ` + session.RSAHolder + `]}
+  passkey: true
+`
+
 const formerRecord = `domain: former.*
 rule:
   groups:
@@ -35,10 +42,8 @@ rule:
 func (c *cluster) claimDomains() {
 	c.AddPasskey("kim")
 	for _, record := range []string{pinnedRecord, passkeyedRecord, formerRecord} {
-		check(os.WriteFile(c.path("domain.yaml"), []byte(record), 0o600))
-		c.cli("domain", "set", "domain.yaml", "--yes", "--as", "operator")
+		c.setRecord(record)
 	}
-	check(os.Remove(c.path("domain.yaml")))
 	c.inviteDevice("kim", "kim-recovery", true)
 	c.inviteDevice("operator", "kim-installed-link", false)
 	c.Enrol("kim-installed-link", "kim-installed")
@@ -55,6 +60,13 @@ func (c *cluster) claimDomains() {
 	c.record.Change = must(json.Marshal(change))
 
 	c.cli("domain", "claim", "former.*", "--reset", "--yes", "--as", "operator")
+}
+
+// setRecord has the operator set a domain's record.
+func (c *cluster) setRecord(record string) {
+	check(os.WriteFile(c.path("domain.yaml"), []byte(record), 0o600))
+	c.cli("domain", "set", "domain.yaml", "--yes", "--as", "operator")
+	check(os.Remove(c.path("domain.yaml")))
 }
 
 // proposeRecord has the operator propose an edit of the record of session.Pinned, and returns the action's body.
@@ -82,4 +94,21 @@ func (c *cluster) approveWithPasskey() {
 	line, _, _ = strings.Cut(line, "\n")
 	check(os.WriteFile(c.path(releases.PasskeyKeysFile), []byte("kim p256:"+line+"\n"), 0o600))
 	c.request(session.Shop, "passkey-pending", terms)
+}
+
+// approveWithOtherPasskeys has the people whose passkeys are not ES256 approve one request, and leaves a second one
+// to them. The release's command writes the approval's proof.
+func (c *cluster) approveWithOtherPasskeys() {
+	for _, who := range []string{session.EdDSAHolder, session.RSAHolder} {
+		c.cli("agent", "new", who)
+		c.cli("agent", "register", who, "--kind", "human", "--as", "operator")
+		c.AddPasskey(who)
+	}
+	c.setRecord(otherPasskeysRecord)
+	terms := object{"domain": session.OtherPasskeys}
+	r := c.request(session.Shop, "algorithms-approved", terms)
+	c.DoWithPasskey(session.EdDSAHolder, "agora.vote", r.Ballot("yes"))
+	c.DoWithPasskey(session.RSAHolder, "agora.vote", r.Ballot("yes"))
+	c.cli("proof", "get", "--decision", r.Get("subject"), "--out", releases.AlgorithmsProofFile, "--as", session.Shop)
+	c.request(session.Shop, "algorithms-pending", terms)
 }

@@ -4,12 +4,8 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"os"
-	"slices"
 	"strings"
 	"time"
-
-	"github.com/hashicorp/raft"
-	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
@@ -19,9 +15,6 @@ import (
 // writeFiles has the release's commands write exports and proofs to files/PROTOCOL/NAME.
 func (c *cluster) writeFiles() {
 	c.exportRounds()
-	if c.first {
-		return
-	}
 	c.cli("bounce", "export", c.record.Finished["bounce/converged"], "--run-dir", "files/bounce/converged", "--as", "ada")
 	check(os.Mkdir(c.path("files", "coalition"), 0o700))
 	for _, member := range must(os.ReadDir(c.path("members"))) {
@@ -40,11 +33,12 @@ func (c *cluster) exportRounds() {
 }
 
 // writeProofs proves the first and the last verdict from the genesis and under a
-// checkpoint, and the answer to the last action from the genesis.
+// checkpoint, and the answer to the last action from the genesis. It also writes a trust file.
 func (c *cluster) writeProofs() {
 	const note = "files/proofs/head.note"
 	check(os.Mkdir(c.path("files", "proofs"), 0o700))
 	check(os.WriteFile(c.path(note), []byte(c.cli("proof", "note", "--as", "ada")+"\n"), 0o600))
+	c.cli("proof", "trust", "--out", releases.TrustFile, "--as", "ada")
 	var verdicts []string
 	for _, event := range c.record.Events {
 		if session.Field(event, "type") == "deliberatic.decided" {
@@ -66,14 +60,7 @@ func (c *cluster) writeBackup() {
 
 // writeRaftLog writes the entries that the first node of a stopped cluster has stored.
 func (c *cluster) writeRaftLog() {
-	var entries [][]byte
-	if c.recent {
-		entries = readEntries(c.path(c.nodes[0].Data()), 1)
-	} else {
-		for _, p := range slices.Backward(c.nodes) {
-			entries, p.record.Stored = readRaftLog(c.path(p.Data(), "raft-0", "raft.db"))
-		}
-	}
+	entries := readEntries(c.path(c.nodes[0].Data()), 1)
 	check(os.WriteFile(c.path(releases.RaftLogFile), c.recording(entries), 0o600))
 }
 
@@ -96,24 +83,6 @@ func (c *cluster) writeRecord() {
 	out.SetEscapeHTML(false) // signed actions must keep their bytes
 	check(out.Encode(c.record))
 	check(file.Close())
-}
-
-// readRaftLog returns the commands and the last index of a Raft log. It reads a copy,
-// because opening the file may change it.
-func readRaftLog(file string) (commands [][]byte, last uint64) {
-	scratch := file + ".copy"
-	check(os.WriteFile(scratch, must(os.ReadFile(file)), 0o600))
-	defer os.Remove(scratch)
-	logs := must(raftboltdb.NewBoltStore(scratch))
-	defer logs.Close()
-	last = must(logs.LastIndex())
-	for i := must(logs.FirstIndex()); i <= last; i++ {
-		var entry raft.Log
-		if logs.GetLog(i, &entry) == nil && entry.Type == raft.LogCommand { // a node that joined has a gap
-			commands = append(commands, entry.Data)
-		}
-	}
-	return commands, last
 }
 
 // readEntries returns the entries in a data directory's store, from a sequence number on;

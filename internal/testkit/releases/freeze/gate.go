@@ -44,9 +44,7 @@ func (c *cluster) playGate() {
 	mkdir(c.path(filepath.Dir(releases.PolicyFile)))
 	check(os.WriteFile(c.path(releases.PolicyFile), []byte(gatePolicy), 0o600))
 	c.record.Calls = map[string]releases.Call{}
-	if c.hooks {
-		c.playStanding()
-	}
+	c.playStanding()
 	start := func(state, note string) (*exec.Cmd, string) {
 		gate, call := c.startGated(note)
 		c.record.Calls[state] = call

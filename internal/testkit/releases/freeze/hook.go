@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,13 +10,6 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
-
-// hookSettings are the files to which "hook install" adds the hook, by agent.
-var hookSettings = map[string]string{
-	"claude-code": ".claude/settings.json",
-	"codex":       ".codex/hooks.json",
-	"gemini":      ".gemini/settings.json",
-}
 
 // ownRules is what the user has put before the rules of the starting policy.
 const ownRules = `rules:
@@ -50,14 +44,14 @@ func (c *cluster) makeHook() {
 	check(hook.Wait())
 	run(c.command("gate", "stop"))
 
-	for _, file := range hookSettings {
-		c.freezePaths(file)
+	for _, dir := range []string{".claude", ".codex", ".gemini"} {
+		c.freezePaths(dir)
 	}
 }
 
 // startHook runs the installed hook for a shell command, as Claude Code would.
 func (c *cluster) startHook(command string) *exec.Cmd {
-	settings := must(os.ReadFile(c.path(hookSettings["claude-code"])))
+	settings := must(os.ReadFile(c.path(".claude/settings.json")))
 	hook := c.command()
 	hook.Path, hook.Args = "/bin/sh", []string{"sh", "-c", session.Field(settings, "hooks", "PreToolUse", 0, "hooks", 0, "command")}
 	hook.Stdin = strings.NewReader(`{"cwd": "/frozen/project", "tool_name": "Bash", "tool_input": {"command": "` + command + `"}}`)
@@ -67,10 +61,16 @@ func (c *cluster) startHook(command string) *exec.Cmd {
 	return hook
 }
 
-// freezePaths replaces this machine's paths in a file of settings.
-func (c *cluster) freezePaths(file string) {
+// freezePaths replaces this machine's paths in a file of settings, or in all files below a directory.
+func (c *cluster) freezePaths(root string) {
 	program := must(filepath.EvalSymlinks(c.binary))
-	edit(c.path(file), strings.NewReplacer(program, releases.HookProgram, c.dir, releases.HookHome))
+	paths := strings.NewReplacer(program, releases.HookProgram, c.dir, releases.HookHome)
+	check(filepath.WalkDir(c.path(root), func(file string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		return os.WriteFile(file, []byte(paths.Replace(string(must(os.ReadFile(file))))), 0o600)
+	}))
 }
 
 // edit makes replacements in a file, which must change it.

@@ -1,10 +1,8 @@
-// Freeze records a release for the compatibility tests: its data directories, its
-// commands, methods and routes, and its Go API.
+// Freeze records a release for the compatibility tests: what its program stores, and what it answers.
 //
-//	go run ./internal/testkit/releases/freeze [-binary FILE] [-source DIR] [-out DIR] [-only ARCHIVE] [-add-actions] COMMIT
+//	go run ./internal/testkit/releases/freeze [-binary FILE] [-source DIR] [-out DIR] [-only ARCHIVE] COMMIT
 //
 // With -only it makes one archive, to try a change of the script.
-// With -add-actions it makes only the archive "actions", for a release that lacks it.
 //
 // Run it in the repository's root, on Linux. Package releases describes the result.
 package main
@@ -27,15 +25,10 @@ import (
 
 	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
-	"github.com/deliberd/deliberd/internal/testkit/releases/surface"
 )
 
-// Where a release is written, relative to the repository's root.
-const (
-	fixturesDir = "internal/testkit/releases/testdata"
-	surfaceDir  = "internal/testkit/releases/surface/testdata"
-	goAPIDir    = "internal/tools/apicheck/testdata"
-)
+// fixturesDir is where a release is written, relative to the repository's root.
+const fixturesDir = "internal/testkit/releases/testdata"
 
 // options are the flags.
 type options struct{ binary, source, out, only string }
@@ -47,19 +40,14 @@ func main() {
 	flag.StringVar(&o.source, "source", "", "a clean checkout of COMMIT, whose build cache is reused (default: extract it)")
 	flag.StringVar(&o.out, "out", ".", "root of the tree to write into")
 	flag.StringVar(&o.only, "only", "", "make only this archive; needs -out")
-	onlyActions := flag.Bool("add-actions", false, "add only the archive \"actions\" to a frozen release")
 	flag.Parse()
 	if flag.NArg() != 1 || o.only != "" && o.out == "." {
-		log.Fatal("usage: freeze [-binary FILE] [-source DIR] [-out DIR [-only ARCHIVE]] [-add-actions] COMMIT")
+		log.Fatal("usage: freeze [-binary FILE] [-source DIR] [-out DIR [-only ARCHIVE]] COMMIT")
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	context.AfterFunc(ctx, stop) // a second signal ends the process
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Minute)
-	script := freeze
-	if *onlyActions {
-		script = addActions
-	}
-	err := script(ctx, flag.Arg(0), o)
+	err := freeze(ctx, flag.Arg(0), o)
 	cancel()
 	stop()
 	if err != nil {
@@ -113,16 +101,11 @@ func checkOut(ctx context.Context, commit string, o options, work string) releas
 		binary = filepath.Join(work, "deliberd")
 		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-o", binary, "./cmd/deliberd"))
 	}
-	r := release{
+	return release{
 		binary: must(filepath.Abs(binary)),
 		source: must(filepath.Abs(source)),
 		tools:  mkdir(work, "tools"),
-		first:  commit == releases.First,
-		recent: commit != releases.First && commit != releases.Second,
 	}
-	r.hooks = r.recent && commit != releases.Third
-	r.teams = r.hooks && commit != releases.Fourth
-	return r
 }
 
 // freeze writes nothing to out until everything is made.
@@ -133,23 +116,18 @@ func freeze(ctx context.Context, revision string, o options) (err error) {
 	if _, err := os.Stat(target); !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s exists: a release is never frozen again", target)
 	}
+	names := fixtures
+	if o.only != "" {
+		if !slices.Contains(fixtures, o.only) {
+			return fmt.Errorf("-only takes one of %s", strings.Join(fixtures, ", "))
+		}
+		names = []string{o.only}
+	}
 	work := must(os.MkdirTemp("", "freeze-"))
 	defer os.RemoveAll(work)
 	r := checkOut(ctx, commit, o, work)
 	source, result := r.source, mkdir(work, "result")
-	if r.recent {
-		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-o", r.tools, "./examples/gate/"+toolServer))
-	}
-
-	names := r.fixtures()
-	switch {
-	case o.only == "":
-		r.freezeInterfaces(ctx, commit, result)
-	case slices.Contains(names, o.only):
-		names = []string{o.only}
-	default:
-		return fmt.Errorf("-only takes one of %s", strings.Join(names, ", "))
-	}
+	run(exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-o", r.tools, "./examples/gate/"+toolServer))
 
 	archives := mkdir(result, fixturesDir, commit)
 	pack(filepath.Join(source, "internal", "demo", "testdata"), archives, releases.Demo)
@@ -160,16 +138,8 @@ func freeze(ctx context.Context, revision string, o options) (err error) {
 		pack(dir, archives, name)
 	}
 	check(os.WriteFile(filepath.Join(archives, releases.ManifestFile), must(releases.Manifest(os.DirFS(archives))), 0o644))
-	log.Printf("writing release %s to %s, %s and %s", commit, fixturesDir, surfaceDir, goAPIDir)
+	log.Print("writing ", target)
 	return os.CopyFS(o.out, os.DirFS(result))
-}
-
-// freezeInterfaces writes the release's surface and its Go API below the directory root.
-func (r release) freezeInterfaces(ctx context.Context, commit, root string) {
-	log.Print("listing commands, methods, routes and the Go API")
-	check(must(surface.Read(ctx, surface.Binary(r.binary))).Freeze(mkdir(root, surfaceDir), commit))
-	run(exec.CommandContext(ctx, "go", "run", "./internal/tools/apicheck",
-		"-freeze", commit, "-src", r.source, "-data", mkdir(root, goAPIDir)))
 }
 
 func mkdir(parts ...string) string {

@@ -44,9 +44,9 @@ func (c *cluster) startFounders() {
 	c.URLs = []string{c.nodes[0].URL}
 }
 
-// grow invites voters until there are four; the operators take turns to own them.
-func (c *cluster) grow() {
-	for i := len(c.nodes); i < 4; i++ {
+// grow invites voters until there are n; the operators take turns to own them.
+func (c *cluster) grow(n int) {
+	for i := len(c.nodes); i < n; i++ {
 		p := c.newProcess(fmt.Sprint("node", i+1))
 		c.configure(p, "join", c.invite("voter", c.operators[i%len(c.operators)]))
 		c.nodes = append(c.nodes, p)
@@ -64,9 +64,9 @@ func (c *cluster) invite(role, owner string) string {
 
 // approve has the second operator approve the change that waits, if there is one.
 func (c *cluster) approve() {
-	changes := c.Read("operator", c.method("membership.changes"), object{})
+	changes := c.Read("operator", "membership.changes", object{})
 	if id := session.Field(changes, "changes", 0, "change"); id != "" {
-		c.Do("second", c.method("membership.approve"), object{"change": id})
+		c.Do("second", "membership.approve", object{"change": id})
 	}
 }
 
@@ -75,7 +75,7 @@ func (c *cluster) addAndRemoveObserver() {
 	c.configure(p, "join", c.invite("observer", "operator"))
 	c.start(p)
 	c.agree(p)
-	c.Do("operator", c.method("membership.remove"), object{"node": p.record.ID})
+	c.Do("operator", "membership.remove", object{"node": p.record.ID})
 	c.approve()
 	kill(p)
 	check(os.RemoveAll(c.path(p.Home)))
@@ -96,4 +96,10 @@ func (c *cluster) register() {
 	}
 	c.Do("operator", "registry.revoke", object{"id": "old", "reason": "retired"})
 	c.cli("agent", "rotate", "--as", "dee")
+}
+
+// proposeLimit leaves a change of the membership that lacks only the second operator's approval.
+func (c *cluster) proposeLimit() {
+	proposed := c.Do("operator", "membership.limit", object{"principal": "second", "total_bytes": session.StorageLimit})
+	c.record.Open["membership/limit"] = session.Field(proposed.Result, "change")
 }

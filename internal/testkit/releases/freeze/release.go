@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/testkit/releases"
@@ -17,40 +16,12 @@ type release struct {
 	binary string
 	source string // directory of its source code
 	tools  string // directory of its example MCP server
-	// first is set for releases.First, which has other names for some methods and
-	// fields, and no Coalitions, Bounce runs, webhooks, constitutions or proofs.
-	first bool
-	// recent is set for the releases after releases.Second.
-	recent bool
-	// hooks is set for the releases after releases.Third.
-	hooks bool
-	// teams is set for the releases after releases.Fourth.
-	teams bool
 }
 
-func (r release) fixtures() []string {
-	names := []string{releases.One, releases.FourClean, releases.FourKilled}
-	if r.first {
-		names = append(names, releases.Unequal)
-	}
-	if r.recent {
-		names = append(names, releases.Archived, releases.Home, releases.Actions)
-	}
-	if r.hooks {
-		names = append(names, releases.Hook, releases.Restored)
-	}
-	if r.teams {
-		names = append(names, releases.Team)
-	}
-	return names
-}
-
-// method returns the release's name for a method of node or membership.
-func (r release) method(name string) string {
-	if _, verb, _ := strings.Cut(name, "."); r.first {
-		return "cluster." + verb
-	}
-	return name
+// fixtures are the archives that the script makes.
+var fixtures = []string{
+	releases.One, releases.FourClean, releases.FourKilled, releases.Recovered, releases.Unsigned, releases.Archived,
+	releases.Home, releases.Actions, releases.Hook, releases.Restored, releases.Team,
 }
 
 // newCluster returns a cluster without nodes in dir. The caller closes it.
@@ -77,6 +48,10 @@ func (r release) makeFixture(ctx context.Context, name, dir string) {
 		c.makeRestored()
 	case releases.Team:
 		c.makeTeam()
+	case releases.Recovered:
+		c.makeRecovered()
+	case releases.Unsigned:
+		c.makeUnsigned()
 	case releases.Archived:
 		c.makeArchived()
 	default:
@@ -95,55 +70,46 @@ func (c *cluster) makeCluster(name string) {
 	c.register()
 	c.playEarlyRounds() // under the first voters, so that their proofs cross epochs
 	if name != releases.One {
-		c.grow()
+		c.grow(4)
 	}
 	if name == releases.FourClean {
 		c.addAndRemoveObserver()
 		c.invite("observer", "operator") // stays unused
 	}
 	c.play()
+	if name == releases.FourClean {
+		c.proposeLimit()
+	}
 	c.recordAnswers()
-	if name == releases.FourClean && c.recent {
+	if name == releases.FourClean {
 		c.writeBackup()
 	}
 
-	switch {
-	case name == releases.Unequal:
-		c.killUnequal()
-	case name == releases.FourKilled && c.first:
-		kill(c.nodes...)
-	case name == releases.FourKilled:
+	if name == releases.FourKilled {
 		c.killUnderLoad()
-	default:
+	} else {
 		c.stop()
 	}
 	c.writeRaftLog()
 	c.writeRecord()
 }
 
-// play makes finished and open decisions of every protocol that the release has.
+// play makes finished and open decisions of every protocol.
 func (c *cluster) play() {
-	if !c.first {
-		c.addWebhook()
-		c.record.Token = c.cli("token", "issue", "ada", "--admin-token-file", c.adminToken())
-	}
+	c.addWebhook()
+	c.record.Token = c.cli("token", "issue", "ada", "--admin-token-file", c.adminToken())
 	c.playRounds()
-	if c.hooks {
-		c.playOneVote()
-	}
+	c.playOneVote()
+	c.playMerit()
 	c.playAgora()
 	c.playACP()
-	if !c.first {
-		c.playConstitution()
-		c.playDelegation()
-		c.playBounce()
-		c.playRequirements()
-		c.playCoalitions()
-	}
-	if c.recent {
-		c.enrolDevice()
-		c.grantOAuth()
-		c.playGate()
-		c.playRoom() // last, because its brief closes after five minutes
-	}
+	c.playConstitution()
+	c.playDelegation()
+	c.playBounce()
+	c.playRequirements()
+	c.playCoalitions()
+	c.enrolDevice()
+	c.grantOAuth()
+	c.playGate()
+	c.playRoom() // last, because its brief closes after five minutes
 }

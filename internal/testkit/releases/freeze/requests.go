@@ -61,6 +61,37 @@ func (c *cluster) playRequests() {
 	c.declareEmergency(acknowledged)
 	c.Do("ada", "agora.acknowledge", object{"roundId": acknowledged.Get("subject")})
 	c.coverRequest()
+	c.limitRequests()
+}
+
+// limitRequests leaves an approval that must be used within a day, one that has lapsed, and one whose only
+// approver has been revoked.
+func (c *cluster) limitRequests() {
+	c.request(session.Shop, "limited", object{"voters": []string{"ada"}, "startWithinMs": 24 * 3600 * 1000}).Vote("yes", "ada")
+	c.request(session.Shop, "lapsed", object{"voters": []string{"ada"}, "startWithinMs": 1000}).Vote("yes", "ada")
+	c.awaitRequest(session.Shop, "lapsed", "withdrawn")
+
+	c.cli("agent", "new", "gus")
+	c.cli("agent", "register", "gus", "--as", "operator")
+	c.request(session.Shop, "revoked", object{"voters": []string{"gus"}}).Vote("yes", "gus")
+	c.Do("operator", "registry.revoke", object{"id": "gus", "reason": "the key has leaked"})
+	c.awaitRequest(session.Shop, "revoked", "withdrawn")
+}
+
+// approvePushes leaves an approved push in each state: open, used by its git server, and withdrawn.
+func (c *cluster) approvePushes() {
+	c.cli("agent", "new", session.GitServer)
+	c.cli("agent", "register", session.GitServer, "--as", "operator")
+	c.record.Pushes = map[string]string{}
+	for _, state := range []string{"open", "used", "ended"} {
+		proposal := object{"action": session.Push(state), "domain": session.Pinned, "approvals": 1, "timeoutMs": session.MaxWindowMS}
+		round := session.Field(c.Do(session.Shop, "agora.propose", proposal).Result, "roundId")
+		c.cli("approve", round, "--yes", "--as", "ada")
+		c.cli("approve", round, "--yes", "--as", "ben")
+		c.record.Pushes[state] = round
+	}
+	c.Do(session.GitServer, "gate.redeem", c.Redemption("used"))
+	c.Do("ada", "gate.retract", object{"subject": c.record.Pushes["ended"]})
 }
 
 // declareEmergency has dee end a request alone.

@@ -21,9 +21,7 @@ func (c *cluster) makeRestored() {
 	c.found()
 	c.register()
 	c.playAgora()
-	if c.teams {
-		c.request("ada", "voided", object{"voters": []string{"ben"}})
-	}
+	c.request("ada", "voided", object{"voters": []string{"ben"}})
 	mkdir(c.path("files"))
 	c.writeBackup()
 	for range 2 {
@@ -43,10 +41,8 @@ func (c *cluster) makeRestored() {
 		fatalf("the restored genesis has no succession of two keys")
 	}
 	c.record.Push = c.subscribe()
-	if c.teams {
-		c.awaitRequest("ada", "voided", "unknown")
-		c.ask("ada", "gate.request", object{"id": "voided"})
-	}
+	c.awaitRequest("ada", "voided", "unknown")
+	c.ask("ada", "gate.request", object{"id": "voided"})
 	c.askAboutDecisions()
 	c.ask("kim", "webhook.list", nil)
 	c.ask("operator", "membership.operators", nil)

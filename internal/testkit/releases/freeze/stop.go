@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"slices"
 	"syscall"
 	"time"
 )
@@ -33,39 +32,26 @@ func (c *cluster) write(ctx context.Context) error {
 	return err
 }
 
-// killUnderLoad kills all nodes while a client writes without pause.
+// killUnderLoad kills all nodes while a client writes without pause. The last acknowledged write is then only in
+// their Raft logs.
 func (c *cluster) killUnderLoad() {
 	ctx, cancel := context.WithCancel(c.Ctx)
 	defer cancel()
 	for range 10 {
 		check(c.write(ctx))
 	}
-	time.AfterFunc(50*time.Millisecond, func() {
+	time.AfterFunc(2*time.Millisecond, func() {
 		kill(c.nodes...)
 		cancel()
 	})
 	for ctx.Err() == nil {
 		_ = c.write(ctx) // what was acknowledged is recorded
 	}
-}
 
-// killUnequal leaves one follower behind. Then it takes the quorum away, so that the
-// leader stores an entry that it cannot commit.
-func (c *cluster) killUnequal() {
-	at := slices.IndexFunc(c.nodes, func(p *process) bool { return must(c.status(p)).Role == "leader" })
-	if at != 0 {
-		fatalf("the first node, which takes the writes, has lost the lead; run this again")
+	last := c.Acknowledged[len(c.Acknowledged)-1].Seq
+	for _, p := range c.nodes {
+		if len(readEntries(c.path(p.Data()), last)) > 0 {
+			fatalf("%s has stored the last acknowledged write in its state, so it would not replay it; run this again", p.Home)
+		}
 	}
-	kill(c.nodes[3])
-	for range 3 {
-		check(c.write(c.Ctx))
-	}
-	c.agree(c.nodes[:3]...)
-	kill(c.nodes[2])
-	ctx, cancel := context.WithTimeout(c.Ctx, 400*time.Millisecond)
-	defer cancel()
-	if c.write(ctx) == nil {
-		fatalf("two of four nodes have acknowledged a write")
-	}
-	kill(c.nodes[:2]...)
 }

@@ -3,8 +3,10 @@ package main
 import (
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/gofrs/flock"
@@ -22,7 +24,7 @@ groups:
   developers: {grants: [team.*]}
 `
 
-// makeTeam runs one node with all that came with state-machine version 4. The archive's root is also
+// makeTeam runs one node with domains, requests, a team and rooms. The archive's root is also
 // the home directory of the developer sam.
 func (c *cluster) makeTeam() {
 	c.found()
@@ -30,11 +32,14 @@ func (c *cluster) makeTeam() {
 	mkdir(c.path("files"))
 	c.claimDomains()
 	c.approveWithPasskey()
+	c.approveWithOtherPasskeys()
 	c.playRequests()
+	c.approvePushes()
 	c.hireTeam()
 	c.setUpSSO()
 	c.playQuarantine()
 	c.playPotluck()
+	c.playParty()
 
 	c.recordEvents()
 	c.cli("activity", "--export", releases.ActivityFile, "--as", "operator")
@@ -43,7 +48,7 @@ func (c *cluster) makeTeam() {
 	c.stop()
 	c.writeRaftLog()
 	c.writeRecord()
-	c.freezePaths(hookSettings["claude-code"])
+	c.freezePaths(".claude")
 	c.freezePaths(releases.JoinedFile)
 }
 
@@ -53,6 +58,7 @@ func (c *cluster) hireTeam() {
 	c.join(mkdir(c.tools, "lee"), "lee", "--lead", "--yes")
 	c.cli("agent", "invite", "lee", "--lead", "--yes", "--as", "operator") // pins the browser
 	c.join(c.dir, "sam")
+	c.Do("operator", "webhook.add_slack", object{"url": c.receiver(), "console": c.URLs[0], "team": "commands"})
 
 	check(c.startHook("git status").Wait())
 	push := c.startHook("git push")
@@ -128,12 +134,18 @@ func (c *cluster) askAboutTeam() {
 		c.ask("operator", "registry.get", object{"id": who})
 		c.ask("operator", "registry.keys", object{"id": who})
 	}
-	c.ask("kim", "registry.passkeys", object{"id": "kim"})
+	for _, who := range []string{"kim", session.EdDSAHolder, session.RSAHolder} {
+		c.ask(who, "registry.passkeys", object{"id": who})
+	}
+	for _, state := range slices.Sorted(maps.Keys(c.record.Pushes)) {
+		c.ask(session.Shop, "gate.ticket", object{"subject": c.record.Pushes[state]})
+	}
+	c.ask("operator", "webhook.list", nil)
 	for _, who := range []string{"operator", "lee-browser", "sam-browser", "ben", "kim"} {
 		c.ask(who, "log.activity", object{"limit": 1000})
 		c.ask(who, "agent.inbox", nil)
 	}
-	for _, id := range []string{c.record.Quarantine, c.record.Potluck.ID} {
+	for _, id := range []string{c.record.Quarantine, c.record.Potluck.ID, c.record.Party.ID} {
 		c.ask("operator", "coalition.get", object{"coalition": id})
 	}
 }

@@ -5,9 +5,13 @@ import (
 	"net/http/httptest"
 )
 
-// addWebhook subscribes a receiver that takes every delivery.
+// receiver starts a server that takes every delivery, and returns its URL.
+func (c *cluster) receiver() string {
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	c.Cleanup(server.Close)
+	return server.URL
+}
+
 func (c *cluster) addWebhook() {
-	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
-	c.Cleanup(receiver.Close)
-	c.Do("ada", "webhook.add", object{"url": receiver.URL, "types": []string{"agora.*"}})
+	c.Do("ada", "webhook.add", object{"url": c.receiver(), "types": []string{"agora.*"}})
 }

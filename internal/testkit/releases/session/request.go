@@ -7,10 +7,11 @@ import (
 )
 
 // The domains with a rule. Pinned needs two of ada, ben and kim, and dee may declare an emergency.
-// Passkeyed needs kim's passkey.
+// Passkeyed needs kim's passkey, and OtherPasskeys those of [EdDSAHolder] and [RSAHolder].
 const (
-	Pinned    = "acme.deploy"
-	Passkeyed = "acme.release"
+	Pinned        = "acme.deploy"
+	Passkeyed     = "acme.release"
+	OtherPasskeys = "acme.audit"
 )
 
 // Shop is the agent that makes requests.

@@ -85,3 +85,14 @@ func (r Round) AwaitPhase(want string) {
 		return nil
 	})
 }
+
+// ConfirmWinner has participants accept the leading position, on either path, until the round has its verdict.
+func (r Round) ConfirmWinner(participants ...string) {
+	winner := Field(r.Read("eve", "deliberatic.explain", Object{"round": r.ID}), "winner")
+	for _, who := range participants {
+		if phase := r.Get("state", "phase"); phase == "fast" || phase == "prepare" {
+			r.Act(who, "confirm", Object{"winner": winner, "accept": true})
+		}
+	}
+	r.AwaitPhase("verdict")
+}

@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"net/http"
 	"path/filepath"
 	"time"
@@ -17,6 +18,9 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 )
+
+// StorageLimit is the total of stored bytes that a pending change gives the second operator.
+const StorageLimit = 1 << 30
 
 // Object is a JSON object.
 type Object = map[string]any
@@ -29,6 +33,8 @@ type Session struct {
 	Keys    string           // directory of identity files
 	Now     func() time.Time // dates the ids of actions
 	HTTP    *http.Client     // sends the requests of [Session.Send]
+	// Ordered makes clients wait for no attestation, which a cluster that continues without signatures needs.
+	Ordered bool
 	// Fatalf reports a failed call and does not return.
 	Fatalf func(format string, args ...any)
 
@@ -43,20 +49,40 @@ func (s *Session) Client(who string) *client.Client {
 	if c := s.clients[who]; c != nil {
 		return c
 	}
+	if s.clients == nil {
+		s.clients = map[string]*client.Client{}
+	}
+	s.clients[who] = s.ClientAt(who, s.URLs...)
+	return s.clients[who]
+}
+
+// ClientAt returns a new client with the identity file WHO.json that calls only these nodes.
+func (s *Session) ClientAt(who string, urls ...string) *client.Client {
 	me, err := client.ReadIdentity(filepath.Join(s.Keys, who+".json"))
 	if err != nil {
 		s.Fatalf("%v", err)
 	}
 	me.Cluster = s.Cluster
-	c, err := client.New(s.URLs, client.As(me), client.WithPatience(2*time.Minute))
+	options := []client.Option{client.As(me), client.WithPatience(2 * time.Minute)}
+	if s.Ordered {
+		options = append(options, client.Ordered())
+	}
+	c, err := client.New(urls, options...)
 	if err != nil {
 		s.Fatalf("%v", err)
 	}
-	if s.clients == nil {
-		s.clients = map[string]*client.Client{}
-	}
-	s.clients[who] = c
 	return c
+}
+
+// Reconnect drops the clients, so that later calls follow a change of URLs or Ordered.
+func (s *Session) Reconnect() { s.clients = nil }
+
+// Stream yields the events that a principal may read, from the start of the log.
+func (s *Session) Stream(who string) iter.Seq2[client.Record, error] {
+	if s.Ordered {
+		return s.Client(who).OrderedEvents(s.Ctx, &client.Record{}, false)
+	}
+	return s.Client(who).Events(s.Ctx, 0, false)
 }
 
 // Try signs and submits an action until ctx ends.

@@ -118,7 +118,9 @@ func TestIdsOutsideTheWindowAreRefusedAndOldOnesForgotten(t *testing.T) {
 	last := at(r.now)
 	r.wantCodes(r.apply(last), "")
 	r.now += 2000
-	r.apply()
+	for range 5 { // an id also stays for one entry for each 180 ms of the window
+		r.apply()
+	}
 	for k := range r.tx {
 		if k[0] == 'i' {
 			t.Fatalf("still kept: %q", k)

@@ -62,7 +62,10 @@ func (book) Operators(tx machine.Tx) (int, error) {
 }
 
 // members is a Membership: the nodes of a book.
-type members struct{ book }
+type members struct {
+	book
+	first uint64 // the state-machine version until an action sets another
+}
 
 func (m members) Lookup(tx machine.Tx, id string) (machine.Principal, bool, error) {
 	return m.lookup(tx, id, true)
@@ -78,9 +81,9 @@ func (members) Epoch(tx machine.Tx) (uint64, error) {
 	return n + 1, err
 }
 
-func (members) Version(tx machine.Tx) (uint64, error) {
+func (m members) Version(tx machine.Tx) (uint64, error) {
 	n, err := number(tx, "version")
-	return max(n, 1), err
+	return max(n, m.first), err
 }
 
 // Committee has as many members as the machine of the members has counted.

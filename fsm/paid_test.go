@@ -48,15 +48,8 @@ func newWorker(t *testing.T, version uint64) *worker {
 		return open, refusal
 	})
 	chores := counter{Base: machine.NewBase(table, func(s *machine.Step) *machine.Step { return s })}
-	w.rig = newRig(t, newCounter("a", nil), newCounter("b", nil), chores)
-	c := w.config()
-	c.Speaks = fsm.Version
-	var err error
-	if w.f, err = fsm.New(c); err != nil {
-		t.Fatal(err)
-	}
+	w.rig = newRigAt(t, version, newCounter("a", nil), newCounter("b", nil), chores)
 	w.f.SetParams(fsm.Params{IDWindow: 1000, IDFuture: 100})
-	w.wantCodes(w.apply(w.action("bob", "b.set", set{"version", version})), "")
 	return w
 }
 
@@ -93,7 +86,7 @@ func (w *worker) admit(action []byte) (fsm.Admitted, error) {
 const wholeEntry = 500_000
 
 func TestAnActionThatEarlierOnesLeaveNoWorkForIsDeferredAndCostsNothing(t *testing.T) {
-	w := newWorker(t, 4)
+	w := newWorker(t, fsm.Version)
 	victim := w.do("ann", chore{Pieces: []int{1}})
 	out := w.apply(w.do("bob", chore{Pieces: []int{wholeEntry}}), victim, w.action("bob", "a.add", add{N: 1}), victim)
 	w.wantCodes(out, "", machine.CodeBusy, "", machine.CodeBusy)
@@ -107,7 +100,7 @@ func TestAnActionThatEarlierOnesLeaveNoWorkForIsDeferredAndCostsNothing(t *testi
 }
 
 func TestAnActionThatBeginsHasAWholeAllowance(t *testing.T) {
-	w := newWorker(t, 4)
+	w := newWorker(t, fsm.Version)
 	nearlyAll := chore{Pieces: []int{wholeEntry - 1}}
 	out := w.apply(w.do("bob", nearlyAll), w.do("ann", chore{Pieces: []int{9, 9}}), w.do("bob", chore{}))
 	w.wantCodes(out, "", "", machine.CodeBusy)
@@ -115,7 +108,7 @@ func TestAnActionThatBeginsHasAWholeAllowance(t *testing.T) {
 }
 
 func TestAnActionThatUsesUpTheWorkItselfIsChargedAndNotDeferred(t *testing.T) {
-	w := newWorker(t, 4)
+	w := newWorker(t, fsm.Version)
 	greedy := w.do("ann", chore{Pieces: []int{wholeEntry, 1}})
 	for _, unpaid := range [][]int{nil, {0}} {
 		out := w.apply(greedy)
@@ -127,7 +120,7 @@ func TestAnActionThatUsesUpTheWorkItselfIsChargedAndNotDeferred(t *testing.T) {
 }
 
 func TestAnActionIsChargedOnceHoweverOftenItIsRefusedForNow(t *testing.T) {
-	w := newWorker(t, 4)
+	w := newWorker(t, fsm.Version)
 	action := w.do("ann", chore{Shut: true, Keep: true})
 	out := w.apply(action, action, action)
 	w.wantCodes(out, "shut", "shut", "shut")
@@ -142,7 +135,7 @@ func TestAnActionIsChargedOnceHoweverOftenItIsRefusedForNow(t *testing.T) {
 }
 
 func TestAReceiptPaysForNoOtherActionWithTheSameID(t *testing.T) {
-	w := newWorker(t, 4)
+	w := newWorker(t, fsm.Version)
 	id := w.id(w.now)
 	for n, c := range []chore{{Shut: true}, {Shut: true, Keep: true}, {}} {
 		w.apply(w.sign(keyOf("ann"), cluster, id, "ann", "w.do", c))
@@ -151,7 +144,7 @@ func TestAReceiptPaysForNoOtherActionWithTheSameID(t *testing.T) {
 }
 
 func TestAReceiptIsPrunedOnlyWithItsID(t *testing.T) {
-	w := newWorker(t, 4)
+	w := newWorker(t, fsm.Version)
 	action, signed := w.do("ann", chore{Shut: true}), w.now
 	w.apply(action)
 	w.now += 1001
@@ -167,7 +160,7 @@ func TestAReceiptIsPrunedOnlyWithItsID(t *testing.T) {
 }
 
 func TestAdmissionPredictsTheRefusalOfAnActionThatIsPaidFor(t *testing.T) {
-	w := newWorker(t, 4)
+	w := newWorker(t, fsm.Version)
 	action := w.do("ann", chore{Shut: true, Keep: true})
 	if a, err := w.admit(action); err != nil || len(a.Payers) != 1 || w.runs != 0 {
 		t.Fatalf("a new action: %+v, %v, after %d trials", a, err, w.runs)

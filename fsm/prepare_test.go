@@ -23,12 +23,16 @@ func vouching(t tb, name, cluster, actor string) vouch {
 }
 
 // bodies are some that are taken and some that are refused, each for its reason.
-func bodies(t tb) []struct {
+func bodies(t tb, version uint64) []struct {
 	kind, code string
 	body       any
 } {
 	t.Helper()
 	good, other := vouching(t, "x", cluster, "ann"), vouching(t, "y", cluster, "ann")
+	greeting := ""
+	if version == 1 {
+		greeting = machine.CodeUnknownKind
+	}
 	return []struct {
 		kind, code string
 		body       any
@@ -42,24 +46,27 @@ func bodies(t tb) []struct {
 		{"a.vouch", "bad_proof", vouching(t, "x", cluster, "bob")},
 		{"a.vouch", "bad_proof", vouch{X: "none", JWS: good.JWS}},
 		{"a.vouch", "bad_proof", vouch{}},
-		{"a.greet", machine.CodeUnknownKind, none{}},
+		{"a.greet", greeting, none{}},
 		{"a.none", machine.CodeUnknownKind, none{}},
 	}
 }
 
 func TestWhatIsCheckedAheadGetsTheAnswerOfWhatIsCheckedInApply(t *testing.T) {
-	r, late := newRig(t), newRig(t)
-	var actions [][]byte
-	var want []string
-	for _, c := range bodies(t) {
-		actions, want = append(actions, r.action("ann", c.kind, c.body)), append(want, c.code)
-	}
-	ahead := r.apply(actions...)
-	r.wantCodes(ahead, want...)
-	r.wantSums(2) // one added, one for the good proof
-	inApply, err := late.f.Apply(late.tx, fsm.Decode(r.log[0]))
-	if err != nil || text(t, ahead) != text(t, inApply) {
-		t.Fatalf("%v\nahead    %s\nin apply %s", err, text(t, ahead), text(t, inApply))
+	// One is added, one is for the good proof, and a greeting adds the version.
+	for version, sum := range map[uint64]uint64{1: 2, fsm.Version: 2 + fsm.Version} {
+		r, late := newRigAt(t, version), newRigAt(t, version)
+		var actions [][]byte
+		var want []string
+		for _, c := range bodies(t, version) {
+			actions, want = append(actions, r.action("ann", c.kind, c.body)), append(want, c.code)
+		}
+		ahead := r.apply(actions...)
+		r.wantCodes(ahead, want...)
+		r.wantSums(sum)
+		inApply, err := late.f.Apply(late.tx, fsm.Decode(r.log[0]))
+		if err != nil || text(t, ahead) != text(t, inApply) {
+			t.Fatalf("%v\nahead    %s\nin apply %s", err, text(t, ahead), text(t, inApply))
+		}
 	}
 }
 
@@ -82,12 +89,15 @@ func TestCheckingAnActionForeseesWhatApplyRefuses(t *testing.T) {
 			t.Errorf("%s by %s: %q before, %q then", kind, actor, got, code)
 		}
 	}
-	for _, c := range bodies(t) {
+	for _, c := range bodies(t, fsm.Version) {
 		by("ann", c.kind, c.code, c.body)
 	}
 	by("eve", "a.add", machine.CodeBadSignature, add{N: 1})
 	by("gone", "a.add", machine.CodeRevoked, add{N: 1})
 	by("hal", "a.add", machine.CodeNotAuthorized, add{N: 1})
+
+	r = newRigAt(t, 1)
+	by("ann", "a.greet", machine.CodeUnknownKind, none{})
 	by("ann", "b.set", "", set{"version", 2})
 	by("ann", "a.greet", "", none{})
 }

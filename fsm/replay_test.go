@@ -38,7 +38,9 @@ func TestAnEntryWhoseTransactionIsDroppedLeavesNoTrace(t *testing.T) {
 // it computes the same answers, leaves and keys.
 func TestEveryNodeComputesTheSame(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		r := newRig(t, newCounter("a", nil), newCounter("b", answering("a.added", "b.heard")), newCounter("c", answering("b.heard", "c.heard")))
+		first := rapid.SampledFrom([]uint64{fsm.Version, 1}).Draw(t, "first version")
+		r := newRigAt(t, first,
+			newCounter("a", nil), newCounter("b", answering("a.added", "b.heard")), newCounter("c", answering("b.heard", "c.heard")))
 		prepared, plain, restored := r.tx, maps.Clone(r.tx), maps.Clone(r.tx)
 		second, third := r.machine(), r.machine()
 		entries := randomEntries(t, r)
@@ -92,7 +94,7 @@ func (r *rig) inParallel(entry []byte) *fsm.Prepared {
 // randomEntries are some of all that a log may hold: good and bad actions,
 // retries, used ids, ticks, entries for other clusters.
 func randomEntries(t *rapid.T, r *rig) (entries [][]byte) {
-	some := bodies(t)
+	some := bodies(t, fsm.Version)
 	number := rapid.SampledFrom([]uint64{1, 2, 17, 404})
 	var ids []string
 	var sent [][]byte
@@ -116,7 +118,7 @@ func randomEntries(t *rapid.T, r *rig) (entries [][]byte) {
 				name := rapid.SampledFrom([]string{"a.add", "b.add", "c.add"}).Draw(t, "machine")
 				kind, body = name, add{N: 3, ClearAt: r.now + machine.Stamp(rapid.IntRange(0, 50).Draw(t, "clear"))}
 			case 4:
-				kind, body = "b.set", set{Name: rapid.SampledFrom([]string{"version", "epoch"}).Draw(t, "name"), N: 2}
+				kind, body = "b.set", rapid.SampledFrom([]set{{"version", 2}, {"version", fsm.Version}, {"epoch", 2}}).Draw(t, "setting")
 			case 5:
 				if len(sent) > 0 {
 					actions = append(actions, rapid.SampledFrom(sent).Draw(t, "retry"))

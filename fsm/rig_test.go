@@ -21,6 +21,7 @@ type rig struct {
 	f        *fsm.FSM
 	tx       machinetest.Mem
 	book     book
+	first    uint64 // the state-machine version at the start
 	machines []machine.Machine
 	now      machine.Stamp
 	n        int
@@ -36,11 +37,13 @@ type tb interface {
 
 // newRig makes a state machine of a and b, where b hears what a adds, or of
 // the given ones. The first two keep the principals and the members.
-func newRig(t tb, machines ...machine.Machine) *rig {
+func newRig(t tb, machines ...machine.Machine) *rig { return newRigAt(t, fsm.Version, machines...) }
+
+func newRigAt(t tb, version uint64, machines ...machine.Machine) *rig {
 	if len(machines) == 0 {
 		machines = []machine.Machine{newCounter("a", nil), newCounter("b", answering("a.added", "b.heard"))}
 	}
-	r := &rig{tb: t, tx: machinetest.Mem{}, now: 10_000_000, machines: machines, book: book{
+	r := &rig{tb: t, tx: machinetest.Mem{}, now: 10_000_000, machines: machines, first: version, book: book{
 		"ann": {kind: machine.Agent, key: keyOf("ann")}, "bob": {kind: machine.Agent, key: keyOf("bob")}, "hal": {kind: machine.Human, key: keyOf("hal")},
 		"gone": {kind: machine.Agent, key: keyOf("gone"), revoked: true}, nodeID("node"): {kind: machine.Node, key: keyOf("node")},
 	}}
@@ -63,7 +66,10 @@ func (r *rig) machine() *fsm.FSM {
 }
 
 func (r *rig) config() fsm.Config {
-	return fsm.Config{Machines: r.machines, Directory: r.book, DirectoryName: r.machines[0].Name(), Membership: members{r.book}, MembershipName: r.machines[1].Name(), Speaks: 2}
+	return fsm.Config{
+		Machines: r.machines, Directory: r.book, DirectoryName: r.machines[0].Name(),
+		Membership: members{r.book, r.first}, MembershipName: r.machines[1].Name(),
+	}
 }
 
 func (r *rig) id(at machine.Stamp) string {

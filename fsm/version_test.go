@@ -11,7 +11,7 @@ import (
 )
 
 func TestAKindIsThereFromItsVersionOn(t *testing.T) {
-	r := newRig(t)
+	r := newRigAt(t, 1)
 	raise := r.action("ann", "b.set", set{"version", 2}) // b keeps the members, and so the version
 	greet := func() []byte { return r.action("ann", "a.greet", none{}) }
 	r.wantCodes(r.apply(greet(), raise, greet()), machine.CodeUnknownKind, "", machine.CodeUnknownKind) // the entry that brings a version ends under the old one
@@ -23,7 +23,7 @@ func TestAKindIsThereFromItsVersionOn(t *testing.T) {
 // Before its version a machine is as good as absent, even where it has
 // something to do from the start.
 func TestAMachineDoesNothingBeforeItsVersion(t *testing.T) {
-	r := newRig(t, newCounter("a", nil), newCounter("b", nil), newCounter("c", answering("a.added", "c.heard"), machine.Since(2)))
+	r := newRigAt(t, 1, newCounter("a", nil), newCounter("b", nil), newCounter("c", answering("a.added", "c.heard"), machine.Since(2)))
 	r.tx = machinetest.Mem{}
 	err := r.f.Init(r.tx, cluster, r.now, map[string]func(machine.Tx) error{"c": func(tx machine.Tx) error {
 		_, err := total(tx, 7)
@@ -60,24 +60,24 @@ func (r rotated) Kinds() []machine.Kind {
 }
 
 func TestAMachineIsThereFromItsFirstKindOn(t *testing.T) {
-	r := newRig(t, newCounter("a", nil), rotated{newCounter("b", answering("a.added", "b.heard"))})
+	r := newRigAt(t, 1, newCounter("a", nil), rotated{newCounter("b", answering("a.added", "b.heard"))})
 	r.wantRecords(r.apply(r.add(1)), "a.added", "b.heard")
 }
 
 func TestABuildStopsAtAVersionThatItDoesNotSpeak(t *testing.T) {
 	r := newRig(t)
-	r.wantCodes(r.apply(r.action("ann", "b.set", set{"version", 3})), "")
+	r.wantCodes(r.apply(r.action("ann", "b.set", set{"version", fsm.Version + 1})), "")
 	_, apply := r.f.Apply(r.tx, fsm.Decode(r.entry()))
 	_, query := r.f.Query(r.tx, "a.sum", "ann", nil)
 	_, _, next := r.f.Next(r.tx)
 	for _, err := range []error{apply, query, next} {
-		if refusal, ok := machine.IsRefusal(err); !ok || refusal.Code != fsm.CodeVersion || refusal.Data["version"] != uint64(3) {
+		if refusal, ok := machine.IsRefusal(err); !ok || refusal.Code != fsm.CodeVersion || refusal.Data["version"] != uint64(fsm.Version+1) {
 			t.Errorf("%v", err)
 		}
 	}
 	c := r.config()
-	c.Speaks = 0
-	if f, err := fsm.New(c); err != nil || f.Speaks() != fsm.Version || r.f.Speaks() != 2 {
-		t.Errorf("this build speaks up to %d, %v", f.Speaks(), err)
+	c.Speaks = fsm.Version - 1
+	if f, err := fsm.New(c); err != nil || f.Speaks() != fsm.Version-1 || r.f.Speaks() != fsm.Version {
+		t.Errorf("this build speaks up to %d, and a limited one up to %d, %v", r.f.Speaks(), f.Speaks(), err)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -32,7 +33,7 @@ func TestMachinesSeeEachOtherThroughTheWorldOnly(t *testing.T) {
 		t.Error("there is a view of a machine that there is not")
 	}
 	_, ctx, err := r.f.View(r.tx, "c")
-	if err != nil || ctx.Genesis != cluster || ctx.Seq != 1 || ctx.Now != r.now || ctx.Epoch != 1 || ctx.Version != 1 {
+	if err != nil || ctx.Genesis != cluster || ctx.Seq != 1 || ctx.Now != r.now || ctx.Epoch != 1 || ctx.Version != fsm.Version {
 		t.Fatalf("%+v, %v", ctx, err)
 	}
 	grant, ok1, err1 := ctx.World.Grant("ann", "x")

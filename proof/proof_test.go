@@ -59,7 +59,8 @@ func newWorld(t *testing.T) *world {
 	w := &world{T: t, random: rand.Reader, log: testonly.New(rfc6962.DefaultHasher)}
 	operator := w.key()
 	voters, keys := w.voters(4)
-	w.genesis = membership.Genesis{V: membership.GenesisVersion, Name: "paper", CreatedAt: "2026-01-01T00:00:00.000Z", Nonce: "AAAAAAAAAAAAAAAAAAAAAA", Params: membership.DefaultParameters(),
+	w.genesis = membership.Genesis{V: membership.GenesisVersion, Name: "paper", CreatedAt: "2026-01-01T00:00:00.000Z",
+		Nonce: membership.Nonce(fsm.Version, make([]byte, 16)), Params: membership.DefaultParameters(),
 		Operators: []membership.Operator{{ID: "op", JWK: operator.Public().JWK()}}, Voters: voters}
 	w.must(w.genesis.SignBy(operator))
 	w.begin(voters, keys)

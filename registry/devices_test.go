@@ -166,7 +166,7 @@ func TestInvitationsAndDelegationsExpireAndDevicesDoNot(t *testing.T) {
 		t.Errorf("before the end: %q, at the end: %q", early, late)
 	}
 	at, _, _ := New().Next(b.Tx)
-	if events, err := New().Due(b.Tx, machine.Ctx{Now: at}); at != end || len(events) == 0 || err != nil {
+	if events, err := New().Due(b.Tx, machine.Ctx{Now: at, Version: b.Version}); at != end || len(events) == 0 || err != nil {
 		t.Errorf("at %d, the first expiry: %v, %v", at, events, err)
 	}
 	b.Advance(2 * minute)

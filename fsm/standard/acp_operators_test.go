@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 )
 
@@ -20,13 +21,13 @@ func (e estate) classifiedCall(domain string) acp.Result {
 
 func TestAnotherOperatorsOldSettingsDoNotDecideAStartingPolicysCall(t *testing.T) {
 	e := newEstate(t)
-	e.setVersion("3")
+	e.setVersion(3)
 	expect(e.world, "", "z", acp.KindConfigure, acp.ConfigureBody{
 		Levels:      []string{"public"},
 		Clearances:  []acp.Clearance{{Principal: "b", Level: new(uint64(1))}},
 		Responsible: []acp.Party{{Name: "z's", Domain: "*", Humans: []string{"zoe"}}},
 	})
-	e.setVersion("4")
+	e.setVersion(fsm.Version)
 	call := e.classifiedCall("tools.coding-agents")
 	if !slices.Equal(call.WaitsFor, []string{"ada", "amy"}) || !look(e.world, acp.QueryGet, acp.GetParams{ProposalID: call.ProposalID}).Withheld {
 		t.Errorf("b reads the call, or it waits for others than op's people: %v", call.WaitsFor)

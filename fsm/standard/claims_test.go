@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -68,7 +69,7 @@ func TestClaimsThatAreRefused(t *testing.T) {
 	if e.pending() != 1 {
 		t.Errorf("%d claims wait, want only that on bolt.europe", e.pending())
 	}
-	e.setVersion("3")
+	e.setVersion(3)
 	expect(e.world, machine.CodeUnknownKind, "op", membership.KindClaim, membership.DomainClaim{Pattern: "old", Owners: []string{"op"}})
 }
 
@@ -156,12 +157,12 @@ func TestSharedDomainsAreListedUntilTheyAreClaimed(t *testing.T) {
 	e.same("shared", shared(), "acme.*: b op", "acme.deploy: b op z")
 
 	upgrade := membership.PreviewParams{What: "upgrade", Subject: "4"}
-	e.setVersion("3")
+	e.setVersion(3)
 	notes := look(e.world, membership.QueryPreview, upgrade).Notes
 	if !slices.Contains(notes, "in acme.deploy, the grants of ada of op, ben of b, zoe of z stop counting for other operators' classified tool calls") {
 		t.Errorf("the upgrade's preview says %q", notes)
 	}
-	e.setVersion("4")
+	e.setVersion(fsm.Version)
 	e.same("the preview once it is made", look(e.world, membership.QueryPreview, upgrade).Notes)
 	e.claim("acme.*", "op", "b")
 	e.same("once claimed", shared())

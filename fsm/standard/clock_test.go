@@ -13,11 +13,9 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// upgraded is a state under version 3, two hours after the upgrade.
-func upgraded(t *testing.T) *ageing {
+// running is a state two hours after its founding.
+func running(t *testing.T) *ageing {
 	a := newAgeing(t)
-	a.tx["mmembership\x00fsm_version"] = []byte("3")
-	a.apply()
 	a.wait(2 * time.Hour)
 	return a
 }
@@ -63,7 +61,7 @@ func (a *ageing) timedOut(id string) bool {
 func TestTimeGoesBackOnlyByAgreementAndNoActionRunsTwice(t *testing.T) {
 	for _, ahead := range []time.Duration{10 * time.Minute, 8 * time.Hour, 365 * day} {
 		t.Run(ahead.String(), func(t *testing.T) {
-			a := upgraded(t)
+			a := running(t)
 			before, late := a.sign("ada", "agora.propose", vote("before", 5*time.Minute)), a.sign("ada", "agora.propose", vote("late", day))
 			a.apply(before)
 			a.step(ahead)
@@ -97,7 +95,7 @@ func TestTimeGoesBackOnlyByAgreementAndNoActionRunsTwice(t *testing.T) {
 }
 
 func TestAnActionThatWasRefusedAsTooOldStaysSoAfterTimeWentBack(t *testing.T) {
-	a := upgraded(t)
+	a := running(t)
 	action := a.sign("ada", "agora.propose", vote("once", day))
 	a.step(8*time.Hour + time.Second)
 	for range 2 {
@@ -109,7 +107,7 @@ func TestAnActionThatWasRefusedAsTooOldStaysSoAfterTimeWentBack(t *testing.T) {
 }
 
 func TestTimeDoesNotGoBackToAnIDWhoseResponseIsForgotten(t *testing.T) {
-	a := upgraded(t)
+	a := running(t)
 	a.step(8 * time.Hour)
 	action := a.sign("ada", "agora.propose", vote("once", day))
 	first := a.apply(action).Answers[0]
@@ -153,17 +151,17 @@ func TestTimeDoesNotGoBackToAnIDWhoseResponseIsForgotten(t *testing.T) {
 }
 
 func TestTimeDoesNotGoBackToBeforeWhatEarlierVersionsForgot(t *testing.T) {
-	a := newAgeing(t)
+	a := newAgeingAt(t, 2)
 	a.step(8 * time.Hour)
 	a.refused(machine.CodeUnknownKind, "node", "clock.report", clock.Report{Cluster: a.now, Clock: 1})
-	a.tx["mmembership\x00fsm_version"] = []byte("3")
+	a.setVersion(fsm.Version)
 	if a.correct(8*time.Hour - time.Minute) {
 		t.Error("time went back")
 	}
 }
 
 func TestTimeGoesBackOnlyAfterAllThatIsDueHasExpired(t *testing.T) {
-	a := upgraded(t)
+	a := running(t)
 	var proposals [][]byte
 	for i := range 900 {
 		proposals = append(proposals, a.sign("ada", "agora.propose", vote(fmt.Sprint(i+1000), time.Hour)))
@@ -185,7 +183,7 @@ func TestTimeGoesBackOnlyAfterAllThatIsDueHasExpired(t *testing.T) {
 }
 
 func TestQuotasKeepTheirRoomWhenTimeGoesBack(t *testing.T) {
-	a := upgraded(t)
+	a := running(t)
 	a.step(59 * time.Minute)
 	a.do("op", "registry.quota", object{"principal": "ada", "quota": object{"actions_per_hour": 60, "bytes_per_hour": 1 << 30, "open": 100}})
 	for i := range 50 {
@@ -199,7 +197,7 @@ func TestQuotasKeepTheirRoomWhenTimeGoesBack(t *testing.T) {
 }
 
 func TestArchivingAndErasureGoOnAfterTimeWentBack(t *testing.T) {
-	a := upgraded(t)
+	a := running(t)
 	a.do("op", "membership.retain", archive.Policy{AfterMS: day.Milliseconds()})
 	a.step(365 * day)
 	ahead := a.decide("ahead")
@@ -217,7 +215,7 @@ func TestArchivingAndErasureGoOnAfterTimeWentBack(t *testing.T) {
 }
 
 func TestALeaderCannotStopASetBackShortAndASecondOneFollowsTheFirst(t *testing.T) {
-	a := upgraded(t)
+	a := running(t)
 	a.step(8 * time.Hour)
 	high := a.now
 	agreed := high - machine.Stamp((6 * time.Hour).Milliseconds())
@@ -232,7 +230,7 @@ func TestALeaderCannotStopASetBackShortAndASecondOneFollowsTheFirst(t *testing.T
 }
 
 func TestAClockThatWasBrieflyBehindAgesNoDecision(t *testing.T) {
-	a := upgraded(t)
+	a := running(t)
 	a.wait(90 * day)
 	a.do("op", "membership.retain", archive.Policy{AfterMS: (30 * day).Milliseconds()})
 	a.decide("today")

@@ -32,7 +32,12 @@ func TestWhatFallsDueAtOnceIsSpreadOverEntries(t *testing.T) {
 	entries, ended := 0, 0
 	for ; ended < rounds; entries++ {
 		out := w.mustApply(e.Encode())
-		n := len(out.Records) - 1
+		n := 0
+		for _, r := range out.Records {
+			if r.Type == "agora.resolved" {
+				n++
+			}
+		}
 		if n == 0 || n > rounds/2 || !out.Settled {
 			t.Fatalf("entry %d ends %d of %d rounds, settled %v", entries+1, n, rounds, out.Settled)
 		}

@@ -92,13 +92,14 @@ func TestErasureLeavesNoTextOfAnArchivedDecision(t *testing.T) {
 
 // Responses are hashed into the log, so the frozen versions must give them as their releases do.
 func TestRefusalsNameTheirDecisionOnlyFromVersion4(t *testing.T) {
-	for version, want := range map[int][]string{
-		3: nil,
-		4: {"coalition.sign", "constitution_violated", "no_plan", "unknown_option"},
+	for version, want := range map[uint64][]string{
+		3:           nil,
+		4:           {"coalition.sign", "constitution_violated", "no_plan", "unknown_option"},
+		fsm.Version: {"coalition.sign", "constitution_violated", "no_plan", "unknown_document", "unknown_option"},
 	} {
 		t.Run(fmt.Sprint(version), func(t *testing.T) {
 			w := newErasing(t)
-			w.tx["mmembership\x00fsm_version"] = fmt.Append(nil, version)
+			w.setVersion(version)
 			for _, decide := range erasureCases {
 				decide(w)
 			}
@@ -121,7 +122,7 @@ func TestRefusalsNameTheirDecisionOnlyFromVersion4(t *testing.T) {
 	}
 }
 
-// erasing is a state of the latest version that remembers which texts were sent in which fields.
+// erasing is a state that remembers which texts were sent in which fields.
 type erasing struct {
 	*ageing
 	texts    int
@@ -146,9 +147,7 @@ func newErasing(t *testing.T) *erasing {
 	if err := g.SignBy(key("op")); err != nil {
 		t.Fatal(err)
 	}
-	w := &erasing{ageing: newAgeingOf(t, g), sent: map[string]string{}, covered: map[string]bool{}}
-	w.tx["mmembership\x00fsm_version"] = fmt.Append(nil, fsm.Version)
-	return w
+	return &erasing{ageing: newAgeingOf(t, g), sent: map[string]string{}, covered: map[string]bool{}}
 }
 
 var markedText = regexp.MustCompile(`SECRET [a-z]{6}`)

@@ -8,7 +8,6 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
 )
 
 // admit returns the error of a node's check of an action before it is ordered.
@@ -46,7 +45,7 @@ func (w *world) decides(actor, kind, body string) (answer string, early error) {
 // The refusals of version 1 are those of release e12b547, word for word: they are hashed into the log.
 func TestTheFirstReleasesActionsAreTakenFromVersion2On(t *testing.T) {
 	t.Parallel()
-	cases := []struct{ kind, body, version1, version2 string }{
+	cases := []struct{ kind, body, version1, later string }{
 		{
 			"cluster.invite", `{"expires_in_ms":86400000,"key":"` + key("invitation").Public().X() + `","role":"observer"}`,
 			`unknown_kind: no machine takes "cluster.invite"; rpc.discover lists the kinds`, `"state":"open"`,
@@ -69,30 +68,17 @@ func TestTheFirstReleasesActionsAreTakenFromVersion2On(t *testing.T) {
 		},
 	}
 	w := newWorld(t)
-	w.setVersion("1")
+	w.setVersion(1)
 	for _, c := range cases {
 		if got, early := w.decides("op", c.kind, c.body); got != c.version1 || early == nil {
 			t.Errorf("%s at version 1: got %s (before ordering: %v), want %s", c.kind, got, early, c.version1)
 		}
 	}
-	w.setVersion("2")
+	w.setVersion(fsm.Version)
 	for _, c := range cases {
-		if got, early := w.decides("op", c.kind, c.body); !strings.Contains(got, c.version2) || early != nil {
-			t.Errorf("%s at version 2: got %s (before ordering: %v), want %s in it", c.kind, got, early, c.version2)
+		if got, early := w.decides("op", c.kind, c.body); !strings.Contains(got, c.later) || early != nil {
+			t.Errorf("%s at the newest version: got %s (before ordering: %v), want %s in it", c.kind, got, early, c.later)
 		}
-	}
-}
-
-func (w *world) setVersion(version string) {
-	w.Helper()
-	if err := w.store.Update(func(tx machine.Tx) error {
-		own, _, err := w.f.View(tx, membership.Name)
-		if err != nil {
-			return err
-		}
-		return own.Put([]byte("fsm_version"), []byte(version))
-	}); err != nil {
-		w.Fatal(err)
 	}
 }
 

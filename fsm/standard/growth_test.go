@@ -11,7 +11,6 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
 )
 
 // metered counts reads, and the keys that ranges visit.
@@ -26,14 +25,9 @@ func (m metered) Range(from, to []byte, f func(k, v []byte) (bool, error)) error
 	return m.Tx.Range(from, to, func(k, v []byte) (bool, error) { *m.reads++; return f(k, v) })
 }
 
-// newPresentWorld is at the latest state-machine version, with three more agents.
-func newPresentWorld(t *testing.T) *world {
-	g := newGenesis(t)
-	g.Nonce, g.Signatures = membership.Nonce(fsm.Version, make([]byte, 18)), nil
-	if err := g.SignBy(key("op")); err != nil {
-		t.Fatal(err)
-	}
-	w := newWorldOf(t, g)
+// newCrowd has three more agents.
+func newCrowd(t *testing.T) *world {
+	w := newWorld(t)
 	w.register("ada", "ben", "cy")
 	w.unbound("ada", "ben", "cy")
 	return w
@@ -111,7 +105,7 @@ func (w *world) costs() map[string]int {
 
 func TestNoCommonReadGrowsWithTheEndedDecisions(t *testing.T) {
 	t.Parallel()
-	w := newPresentWorld(t)
+	w := newCrowd(t)
 	w.decideMany(40)
 	few := w.costs()
 	const more = 250
@@ -125,7 +119,7 @@ func TestNoCommonReadGrowsWithTheEndedDecisions(t *testing.T) {
 
 func TestListsGoBackwardAndFindText(t *testing.T) {
 	t.Parallel()
-	w := newPresentWorld(t)
+	w := newCrowd(t)
 	ended := w.decideMany(3)
 	pending := w.apply(w.prepare(w.entry(w.action("author", "deliberatic.open", map[string]any{"title": "Roll back?", "participants": []string{"ada", "ben", "cy"}})))).Answers[0].ActionID
 	query := func(name, params string, into any) {

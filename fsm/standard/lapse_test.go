@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/archive"
@@ -189,7 +190,7 @@ func TestTheRetryOfAHeldCallAsksAgainAfterARevocation(t *testing.T) {
 func TestALapseDoesNotHideThatTheCallMayHaveRunInLostEntries(t *testing.T) {
 	r := requester{newRuledBallots(t, pinning(1, "ada"), "")}
 	r.vote("", "ada", r.askUnderRule("a"), agora.Yes)
-	r.restore(feature.Lapsing)
+	r.restore(fsm.Version)
 	r.tick(3 * time.Minute)
 	if got := r.record("a"); got.Status != takeover.Voided || got.Result != takeover.Unknown || got.Lapsed != "" {
 		t.Errorf("the record is %+v", got)
@@ -199,13 +200,7 @@ func TestALapseDoesNotHideThatTheCallMayHaveRunInLostEntries(t *testing.T) {
 // lapsing is an ageing state in which ada makes calls.
 type lapsing struct{ *ageing }
 
-func newLapsing(t *testing.T) lapsing { return lapsing{newAgeing(t)}.at(feature.Lapsing) }
-
-func (l lapsing) at(version byte) lapsing {
-	l.tx["mmembership\x00fsm_version"] = []byte{'0' + version}
-	l.apply()
-	return l
-}
+func newLapsing(t *testing.T) lapsing { return lapsing{newAgeing(t)} }
 
 func (l lapsing) record(id string) (r takeover.Request) {
 	text, err := l.f.Query(l.tx, "gate.request", "ada", canon.MustMarshal(object{"id": id}))
@@ -286,11 +281,12 @@ func TestSettingTheClockBackDoesNotExtendALimit(t *testing.T) {
 }
 
 func TestADecisionOfVersion4IsNotCheckedAgain(t *testing.T) {
-	l := lapsing{newAgeing(t)}.at(feature.Lapsing - 1)
+	l := lapsing{newAgeingAt(t, feature.Lapsing-1)}
 	old, limited := l.approved("old", "ben", 0, object{}), requestFor("limited", object{})
 	limited.StartWithinMS = 1000
 	l.refused(machine.CodeMalformed, "ada", "agora.propose", limited)
-	l.at(feature.Lapsing).do("op", "registry.revoke", leaving("ben"))
+	l.setVersion(fsm.Version)
+	l.do("op", "registry.revoke", leaving("ben"))
 	l.do("ada", "gate.start", old)
 }
 

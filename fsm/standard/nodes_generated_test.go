@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -26,7 +27,7 @@ type fleet struct {
 func TestNoSequenceOfActionsShowsANodeAsAnOperatorsWithoutItsSignature(t *testing.T) {
 	testmode.Cases(t, 20)
 	rapid.Check(t, func(rt *rapid.T) {
-		f := &fleet{world: fourAt(t, rapid.Uint64Range(3, 4).Draw(rt, "version")), rt: rt,
+		f := &fleet{world: fourAt(t, rapid.SampledFrom([]uint64{3, fsm.Version}).Draw(rt, "version")), rt: rt,
 			roles: map[string]membership.Role{}, runner: map[string]string{}, signers: map[string][]string{}}
 		for _, n := range f.memberList() { // every founder has signed the genesis
 			f.runner[n.Node], f.signers[n.Node] = n.Operator, []string{n.Operator}
@@ -149,8 +150,8 @@ func (f *fleet) approve() {
 
 func (f *fleet) upgrade() {
 	if !f.confirms() {
-		f.note("the cluster goes to version 4")
-		f.upgradesToFour()
+		f.note("the cluster goes to the newest version")
+		f.upgrades()
 	}
 }
 

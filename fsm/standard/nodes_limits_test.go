@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -30,7 +31,7 @@ func TestOneEpochAfterTheUpgradeNamesTheUnconfirmedVoters(t *testing.T) {
 	w := fourAt(t, 3)
 	last := w.seatsVoter("z", "b", "for b")
 	expect(w, machine.CodeUnknownKind, nodeOf("c"), membership.KindRestate, membership.None{})
-	w.upgradesToFour()
+	w.upgrades()
 	if now := look(w, membership.QueryMembers, membership.None{}).Epoch; now != last.Epoch {
 		t.Fatalf("the upgrade's entry, which earlier builds apply too, has begun epoch %d", now)
 	}
@@ -46,7 +47,7 @@ func TestOneEpochAfterTheUpgradeNamesTheUnconfirmedVoters(t *testing.T) {
 
 	w = fourAt(t, 3)
 	w.seatsVoter("b", "b", "own")
-	w.upgradesToFour()
+	w.upgrades()
 	expect(w, machine.CodeAlreadyExists, nodeOf("z"), membership.KindRestate, membership.None{})
 }
 
@@ -76,7 +77,7 @@ func TestAnUnconfirmedNodeHasNoRightsOverItsOperatorsCoalitions(t *testing.T) {
 	ofB, earlier := expect(w, "", "b", host.KindCreate, create("p1")), expect(w, "", node, host.KindCreate, create("p2"))
 	expect(w, "", node, host.KindInvite, host.Invite{Coalition: ofB.Coalition, Invitations: guests("p3")})
 
-	w.upgradesToFour()
+	w.upgrades()
 	expect(w, machine.CodeNotAuthorized, node, host.KindCreate, create("p4"))
 	expect(w, machine.CodeNotFound, node, host.KindInvite, host.Invite{Coalition: ofB.Coalition, Invitations: guests("p5")})
 	expect(w, "", node, host.KindInvite, host.Invite{Coalition: earlier.Coalition, Invitations: guests("p6")})
@@ -88,7 +89,7 @@ func TestAnUnconfirmedNodeHasNoRightsOverItsOperatorsCoalitions(t *testing.T) {
 
 func TestAnExpulsionNamesTheOperatorsThatLoseAVoter(t *testing.T) {
 	t.Parallel()
-	w := fourAt(t, 4)
+	w := fourAt(t, fsm.Version)
 	w.seatsVoter("z", "b", "for b")
 	w.allApprove(expect(w, "", "z", membership.KindInvite, invitationFor("c", "for c", membership.RoleVoter)).Change, "op", "b", "c")
 	if notes := w.previewNotes(membership.PreviewParams{What: "retire_operator", Subject: "z", Expel: true}); !strings.Contains(notes, "invited for b, c go too") {
@@ -124,7 +125,7 @@ func TestAnOperatorCannotVoidTheApprovalsOfAChangeAgainstItself(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := fourAt(t, 4)
+			w := fourAt(t, fsm.Version)
 			change := membership.Cancel{Change: propose(w).Change}
 			expect(w, "", "op", membership.KindApprove, membership.Approve{Change: change.Change})
 			if !expect(w, "", "z", membership.KindCancel, change).Remains {
@@ -138,7 +139,7 @@ func TestAnOperatorCannotVoidTheApprovalsOfAChangeAgainstItself(t *testing.T) {
 
 func TestABackerTakesOverTheProposalOfARekeyedOperator(t *testing.T) {
 	t.Parallel()
-	w := fourAt(t, 4)
+	w := fourAt(t, fsm.Version)
 	shared := membership.AddOperator{ID: "e", Key: x("e")}
 	p := expect(w, "", "z", membership.KindAddOperator, shared)
 	expect(w, "", "op", membership.KindAddOperator, shared)
@@ -153,7 +154,7 @@ func TestABackerTakesOverTheProposalOfARekeyedOperator(t *testing.T) {
 
 func TestThePreviewSaysWhenNoVoterMayBeDown(t *testing.T) {
 	t.Parallel()
-	w := fourAt(t, 4)
+	w := fourAt(t, fsm.Version)
 	expels := func(id string) bool {
 		return strings.Contains(w.previewNotes(membership.PreviewParams{What: "retire_operator", Subject: id, Expel: true}), "no voter may then be down")
 	}
@@ -168,7 +169,7 @@ func TestThePreviewSaysWhenNoVoterMayBeDown(t *testing.T) {
 
 func TestAnOperatorsInvitationsAndObserversAreBounded(t *testing.T) {
 	t.Parallel()
-	w := fourAt(t, 4)
+	w := fourAt(t, fsm.Version)
 	for i := range 256 {
 		w.invites("z", fmt.Sprint("guest ", i), membership.RoleObserver)
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -76,10 +77,11 @@ func (w *world) votersSpeak(version uint64) {
 	}
 }
 
-func (w *world) upgradesToFour() {
-	w.votersSpeak(4)
+// upgrades has all operators bring the cluster to the newest version.
+func (w *world) upgrades() {
+	w.votersSpeak(fsm.Version)
 	all := w.operators()
-	w.allApprove(expect(w, "", all[0], membership.KindUpgrade, membership.Upgrade{Version: 4}).Change, all...)
+	w.allApprove(expect(w, "", all[0], membership.KindUpgrade, membership.Upgrade{Version: fsm.Version}).Change, all...)
 }
 
 func (w *world) memberList() []membership.Node {
@@ -109,7 +111,7 @@ func (w *world) nodeProof(name string) membership.Confirm {
 
 func TestAVoterCountsAsItsInvitersUntilItsOperatorConfirmsIt(t *testing.T) {
 	t.Parallel()
-	w := fourAt(t, 4)
+	w := fourAt(t, fsm.Version)
 	w.addsOperator("e")
 	e := look(w, membership.QueryPreview, membership.PreviewParams{What: "invite", Operator: "e", Inviter: "z"})
 	if notes := strings.Join(e.Notes, "; "); !strings.Contains(notes, "z will own 1 of 5 voters and may run 1 more, which is more than f") {
@@ -153,7 +155,7 @@ func TestAVoterFromBeforeTheUpgradeIsUnconfirmedToo(t *testing.T) {
 	if notes := strings.Join(e.Notes, "; "); strings.Count(notes, "operator confirm") != 1 || !strings.Contains(notes, peerOf("for b")) {
 		t.Errorf("the upgrade's preview: %s", notes)
 	}
-	w.upgradesToFour()
+	w.upgrades()
 	if n, own := w.listed("for b"), w.listed("own"); n.Operator != "z" || own.Operator != "c" || own.UnconfirmedFor != "" {
 		t.Errorf("%+v, %+v", n, own)
 	}
@@ -165,7 +167,7 @@ func TestAVoterFromBeforeTheUpgradeIsUnconfirmedToo(t *testing.T) {
 
 func TestASuccessorInheritsNoUnconfirmedVoter(t *testing.T) {
 	t.Parallel()
-	w := fourAt(t, 4)
+	w := fourAt(t, fsm.Version)
 	w.seatsVoter("z", "b", "for b")
 	w.allApprove(expect(w, "", "op", membership.KindRemove, membership.Remove{Node: nodeOf("z")}).Change, "b", "c")
 	w.allApprove(expect(w, "", "op", membership.KindRetireOperator, membership.RetireOperator{ID: "z", Successor: "c"}).Change, "b", "c")
@@ -176,7 +178,7 @@ func TestASuccessorInheritsNoUnconfirmedVoter(t *testing.T) {
 
 func TestAQuorumDecidesWhoHasAnObserver(t *testing.T) {
 	t.Parallel()
-	w := fourAt(t, 4)
+	w := fourAt(t, fsm.Version)
 	w.addsOperator("e")
 	i := w.invites("e", "guest", membership.RoleObserver)
 	if code := w.redeems("guest", membership.RoleObserver); code != membership.CodeInvitationPending {
@@ -212,7 +214,7 @@ func TestAQuorumDecidesWhoHasAnObserver(t *testing.T) {
 
 func TestOneChangeExpelsAnOperatorWithAllItsNodes(t *testing.T) {
 	t.Parallel()
-	w := fourAt(t, 4)
+	w := fourAt(t, fsm.Version)
 	w.seatsVoter("z", "z", "second")
 	w.seatsVoter("b", "b", "of b")
 	w.seatsVoter("z", "c", "for c")
@@ -245,7 +247,7 @@ func TestOneChangeExpelsAnOperatorWithAllItsNodes(t *testing.T) {
 func TestAnExpulsionNeedsVersionFourAndLeavesAVoter(t *testing.T) {
 	t.Parallel()
 	expect(fourAt(t, 3), machine.CodeMalformed, "op", membership.KindRetireOperator, membership.RetireOperator{ID: "z", Expel: true})
-	w := fourAt(t, 4)
+	w := fourAt(t, fsm.Version)
 	for _, id := range []string{"z", "c", "b"} {
 		w.allApprove(expect(w, "", "op", membership.KindRetireOperator, membership.RetireOperator{ID: id, Expel: true}).Change, "b", "c")
 	}
@@ -254,18 +256,19 @@ func TestAnExpulsionNeedsVersionFourAndLeavesAVoter(t *testing.T) {
 
 func TestOneOperatorCannotVoidTheApprovalsOfAnUpgrade(t *testing.T) {
 	t.Parallel()
-	w := fourAt(t, 4)
-	w.votersSpeak(6)
-	first := expect(w, "", "z", membership.KindUpgrade, membership.Upgrade{Version: 5})
-	expect(w, "", "op", membership.KindUpgrade, membership.Upgrade{Version: 5})
-	if gone := expect(w, "", "z", membership.KindWithdraw, membership.Withdraw{Version: 5}); !gone.Remains {
+	const next, later = fsm.Version + 1, fsm.Version + 2
+	w := fourAt(t, fsm.Version)
+	w.votersSpeak(later)
+	first := expect(w, "", "z", membership.KindUpgrade, membership.Upgrade{Version: next})
+	expect(w, "", "op", membership.KindUpgrade, membership.Upgrade{Version: next})
+	if gone := expect(w, "", "z", membership.KindWithdraw, membership.Withdraw{Version: next}); !gone.Remains {
 		t.Errorf("%+v", gone)
 	}
 	expect(w, "", "z", membership.KindApprove, membership.Approve{Change: first.Change})
 	for range 2 {
-		expect(w, "", "z", membership.KindUpgrade, membership.Upgrade{Version: 6})
+		expect(w, "", "z", membership.KindUpgrade, membership.Upgrade{Version: later})
 	}
-	a := expect(w, "", "b", membership.KindUpgrade, membership.Upgrade{Version: 5})
+	a := expect(w, "", "b", membership.KindUpgrade, membership.Upgrade{Version: next})
 	if a.Change != first.Change || a.Weight != 2 || w.pending() != 2 {
 		t.Errorf("%+v, with %d pending changes", a, w.pending())
 	}
@@ -273,7 +276,7 @@ func TestOneOperatorCannotVoidTheApprovalsOfAnUpgrade(t *testing.T) {
 
 func TestEverybodyHasIDsThatNobodyElseCanTake(t *testing.T) {
 	t.Parallel()
-	w := fourAt(t, 4)
+	w := fourAt(t, fsm.Version)
 	expect(w, "", "z", membership.KindAddOperator, membership.AddOperator{ID: "b::bot", Key: x("decoy")})
 	expect(w, "", "z", membership.KindAddOperator, membership.AddOperator{ID: "::e", Key: x("decoy")})
 	for id, want := range map[string]string{"e": "", "team::bot": "", "z::bot": "",

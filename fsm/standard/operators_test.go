@@ -29,7 +29,7 @@ func newFour(t *testing.T, limit int) *world {
 
 func fourGenesis(t *testing.T, limit int) membership.Genesis {
 	g := newGenesis(t)
-	g.Nonce, g.Signatures, g.Params.MaxPrincipalsPerOperator = membership.Nonce(fsm.Version, make([]byte, 18)), nil, limit
+	g.Signatures, g.Params.MaxPrincipalsPerOperator = nil, limit
 	for _, id := range []string{"b", "c", "z"} {
 		g.Operators = append(g.Operators, membership.Operator{ID: id, JWK: key(id).Public().JWK()})
 		g.Voters = append(g.Voters, membership.Voter{Node: nodeOf(id), Operator: id, PBFTKey: x("pbft " + id), AttestKey: x("attest " + id)})
@@ -219,7 +219,7 @@ func TestChangesThatTheRegistryCouldNotFollowAreRefused(t *testing.T) {
 	w.tryRegister("z", "zed")
 	expect(w, registry.CodeElectorateLimit, "op", membership.KindApprove, membership.Approve{Change: p.Change})
 
-	old := newWorld(t)
+	old := newWorldAt(t, 1)
 	expect(old, machine.CodeUnknownKind, "op", membership.KindAddOperator, membership.AddOperator{ID: "new", Key: x("new")})
 }
 

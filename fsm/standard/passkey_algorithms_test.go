@@ -1,20 +1,21 @@
 package standard_test
 
 import (
-	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/testkit/authenticator"
 )
 
 func TestWhichPasskeysEachVersionTakes(t *testing.T) {
 	es := authenticator.New("ben")
 	for _, c := range []struct {
-		name      string
-		device    *authenticator.Authenticator
-		old, next string // in the client data
-		at4, at5  string // the refusals' codes
+		name       string
+		device     *authenticator.Authenticator
+		old, next  string // in the client data
+		at4, from5 string // the refusals' codes
 	}{
 		{"ES256", es, "", "", "", ""},
 		{"EdDSA", authenticator.NewEdDSA("ben"), "", "", "malformed", ""},
@@ -23,10 +24,9 @@ func TestWhichPasskeysEachVersionTakes(t *testing.T) {
 		{"another order", es, `{`, `{"a":1,`, "bad_passkey", ""},
 		{"a repeated field", es, `}`, `,"\u0074ype":"x"}`, "", "bad_passkey"},
 	} {
-		for version, want := range map[string]string{"4": c.at4, "5": c.at5} {
-			t.Run(c.name+" at "+version, func(t *testing.T) {
-				a := newAgeing(t)
-				a.tx["mmembership\x00fsm_version"] = json.RawMessage(version)
+		for version, want := range map[uint64]string{4: c.at4, 5: c.from5, fsm.Version: c.from5} {
+			t.Run(fmt.Sprint(c.name, " at ", version), func(t *testing.T) {
+				a := newAgeingAt(t, version)
 				d := authenticator.Draft{Cluster: a.cluster, ID: a.actionID(a.n + 1), Kind: "registry.passkey", Actor: "ben"}
 				body := c.device.Registration(d, "laptop")
 				body["proof"] = c.device.Assert(d.With(body), func(s *authenticator.Signed) {

@@ -1,7 +1,6 @@
 package standard_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -349,11 +348,11 @@ func TestPasskeysNeedVersion4AndTheirNamesCanBeErased(t *testing.T) {
 		body := named(with).Confirm(d, named(name).Registration(d, "NAME-ben's "+name))
 		return a.apply(a.sign(d.Actor, d.Kind, body)).Answers[0].Refusal
 	}
-	a.tx["mmembership\x00fsm_version"] = json.RawMessage("3")
+	a.setVersion(3)
 	if r := add("phone", ""); r == nil || r.Code != machine.CodeUnknownKind {
 		t.Errorf("at version 3: %v", r)
 	}
-	a.tx["mmembership\x00fsm_version"] = json.RawMessage("4")
+	a.setVersion(fsm.Version)
 	if first, second := add("phone", ""), add("token", "phone"); first != nil || second != nil {
 		t.Fatal(first, second)
 	}

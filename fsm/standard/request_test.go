@@ -13,7 +13,6 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
@@ -308,7 +307,7 @@ func TestARestoreVoidsEveryRequestThatCouldStillStart(t *testing.T) {
 	r.finish("", r.approved("finished"), takeover.Ran)
 	r.vote("", "ada", r.ask("rejected").Subject, agora.No)
 
-	r.restore(feature.Voiding)
+	r.restore(fsm.Version)
 	if early := r.read("author", "gate.request", object{"id": "unused"}); !strings.Contains(early, machine.CodeBusy) {
 		t.Errorf("before the sweep, the request reads %s", early)
 	}
@@ -346,7 +345,7 @@ func TestVoidingManyRequestsTakesSeveralEntriesAndSparesANewOne(t *testing.T) {
 		r.apply(r.prepare(r.entry(actions...)))
 	}
 	last := r.record("old 899")
-	r.restore(feature.Voiding)
+	r.restore(fsm.Version)
 
 	r.ask("recent") // the sweep comes to it last
 	r.start(machine.CodeBusy, last, nil)

@@ -132,12 +132,7 @@ func (e ballots) wantCall(subject string, state takeover.State, result takeover.
 // newRestorable is a cluster of one voter, in which ada approves the calls of "author".
 func newRestorable(t *testing.T, version uint64) ballots {
 	t.Parallel()
-	g := newGenesis(t)
-	g.Nonce, g.Signatures = membership.Nonce(version, make([]byte, 18)), nil
-	if err := g.SignBy(key("op")); err != nil {
-		t.Fatal(err)
-	}
-	e := ballots{estate{newWorldOf(t, g)}}
+	e := ballots{estate{newWorldAt(t, version)}}
 	e.hire("op", "ada", "*")
 	e.hire("op", "b", "*")
 	return e
@@ -256,7 +251,7 @@ func TestVoidingTakesSeveralEntriesAndNothingDecidesACallMeanwhile(t *testing.T)
 }
 
 func TestARecoveryVoidsAsARestoreDoes(t *testing.T) {
-	for version, want := range map[uint64]bool{3: false, feature.Voiding: true} {
+	for version, want := range map[uint64]bool{3: false, feature.Voiding: true, fsm.Version: true} {
 		if voiding.Triggers(machine.Ctx{Version: version}, machine.Event{Type: membership.RecoveredEvent}) != want {
 			t.Errorf("at version %d, voiding is not %t", version, want)
 		}

@@ -44,6 +44,14 @@ type ageing struct {
 
 func newAgeing(t *testing.T) *ageing { return newAgeingOf(t, newGenesis(t)) }
 
+// newAgeingAt is a state that was founded at an older state-machine version.
+func newAgeingAt(t *testing.T, version uint64) *ageing { return newAgeingOf(t, genesisAt(t, version)) }
+
+// setVersion puts a state-machine version in force, without the approvals that an upgrade needs.
+func (a *ageing) setVersion(version uint64) {
+	a.tx["mmembership\x00fsm_version"] = fmt.Append(nil, version)
+}
+
 func newAgeingOf(t *testing.T, g membership.Genesis) *ageing {
 	t.Parallel()
 	a := &ageing{T: t, tx: machinetest.Mem{}, cluster: g.Hash(), now: machine.Stamp(time.Now().UnixMilli())}
@@ -51,7 +59,6 @@ func newAgeingOf(t *testing.T, g membership.Genesis) *ageing {
 	a.f, err = standard.New(nil, nil, 0)
 	a.must(err)
 	a.must(standard.Init(a.f, a.tx, g))
-	a.tx["mmembership\x00fsm_version"] = []byte("2")
 	a.noteLeaves()
 	for _, id := range []string{"ada", "ben", "cyd"} {
 		body, err := registry.NewRegister(a.cluster, "op", id, machine.Human, "NAME-"+id, key(id))
@@ -431,8 +438,8 @@ func TestALargeDecisionIsErasedOverSeveralEntries(t *testing.T) {
 	a.do("op", "membership.erase", archive.Subject{Kind: "agora", ID: "ada/long"})
 	a.wait(10 * time.Second)
 	left := slices.DeleteFunc(a.holding(`"ada/long"`), func(key string) bool { return !strings.HasPrefix(key, `"i`) })
-	if left = append(left, a.holding("SECRET")...); len(left) > 0 || a.status().Erasures[0].Leaves != 602 {
-		t.Errorf("got %+v with %v left, want 602 erased leaves and no response", a.status(), left)
+	if left = append(left, a.holding("SECRET")...); len(left) > 0 || a.status().Erasures[0].Leaves != 603 { // with the opening, the end and the summary
+		t.Errorf("got %+v with %v left, want 603 erased leaves and no response", a.status(), left)
 	}
 	if r := a.apply(vetoes[599]).Answers[0].Refusal; r == nil || r.Code != archive.CodeErased {
 		t.Errorf("a repeated action: got %v, want erased", r)
@@ -504,7 +511,7 @@ func TestLeavesThatStayAreProvableUnderTheHeadThatEndedAnEpoch(t *testing.T) {
 
 func TestADecisionThatTheStateDoesNotKnowIsErasedOnlyAsLeftBehind(t *testing.T) {
 	const kind = "membership.erase_left_behind"
-	a := upgraded(t)
+	a := running(t)
 	a.do("ada", "agora.propose", vote("open", day))
 	a.refused(archive.CodeNotEnded, "op", kind, archive.Subject{Kind: "agora", ID: "ada/open"})
 	a.refused(machine.CodeNotFound, "op", kind, archive.Subject{Kind: "principal", ID: "none"})

@@ -137,7 +137,7 @@ func TestACallFromBeforeVersion4KeepsItsRules(t *testing.T) {
 	e := newRestorable(t, 3)
 	round := e.propose("", payment(ulid.Make().String()))
 	e.keys[key("node").Public().PeerID()] = key("node")
-	e.upgradesToFour()
+	e.upgrades()
 	e.hire("op", "eve", "*")
 	expect(e.world, "", "op", registry.KindOwn, registry.Own{ID: "author", Owner: "eve"})
 	expect(e.world, agora.CodeNotAVetoer, "eve", agora.KindVeto, agora.VetoBody{RoundID: round, Reason: "no"})

@@ -1,7 +1,6 @@
 package standard_test
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"testing"
@@ -235,7 +234,6 @@ func TestADeviceUpgradesOnlyAClusterWhoseOneVoterIsItsOperators(t *testing.T) {
 	expect(four, registry.CodeOutOfScope, "kim", registry.KindGrant, fullGrant("kim"))
 
 	w := newWorld(t)
-	w.setVersion(fmt.Sprint(fsm.Version))
 	node := key("node").Public().PeerID()
 	w.keys[node] = key("node")
 	expect(w, "", node, membership.KindAnnounce, membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, Speaks: next.Version})

@@ -12,7 +12,7 @@ import (
 // A Byzantine leader can order what admission would refuse, so apply must check scope and expiry too.
 func TestApplyHoldsADelegationToItsScopeAndTime(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
+	w := newWorldAt(t, 1)
 	held, err := registry.NewHeldKey(w.cluster, "author", key("client"))
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +38,7 @@ func TestApplyHoldsADelegationToItsScopeAndTime(t *testing.T) {
 	}
 	delegate := registry.Delegate{HeldKey: held, Name: "client", Scope: []string{"agora"}, LifeMS: 600_000}
 	want(machine.CodeUnknownKind, 0, w.action("author", "registry.delegate", delegate)) // under version 1
-	w.setVersion("2")
+	w.setVersion(fsm.Version)
 	want("", 0, w.action("author", "registry.delegate", delegate))
 
 	w.keys["author"] = key("client")

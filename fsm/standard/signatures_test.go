@@ -38,20 +38,20 @@ func TestASignatureIsJudgedByTheRuleOfTheVersionHoweverItWasPrepared(t *testing.
 		},
 	}
 	undo := errors.New("undo")
-	for _, versions := range []string{"11", "12", "21", "22"} {
+	for _, versions := range [][2]uint64{{1, 1}, {1, fsm.Version}, {fsm.Version, 1}, {fsm.Version, fsm.Version}} {
 		want := make([]string, len(actions))
 		want[forged], want[unreadable], want[stranger] = machine.CodeBadSignature, machine.CodeMalformed, machine.CodeBadSignature
-		if versions[1] == '1' {
+		if versions[1] == 1 {
 			want[crafted] = machine.CodeBadSignature
 		}
 		for name, verify := range ways {
-			w.setVersion(versions[:1])
+			w.setVersion(versions[0])
 			p := fsm.Decode(w.entry(actions...))
 			if err := w.store.View(func(tx machine.Tx) error { return w.f.FindKeys(tx, p) }); err != nil {
 				t.Fatal(err)
 			}
 			verify(p)
-			w.setVersion(versions[1:])
+			w.setVersion(versions[1])
 			var got []string
 			err := w.store.Update(func(tx machine.Tx) error {
 				out, err := w.f.Apply(tx, p)
@@ -63,11 +63,11 @@ func TestASignatureIsJudgedByTheRuleOfTheVersionHoweverItWasPrepared(t *testing.
 				return errors.Join(err, undo)
 			})
 			if !slices.Equal(got, want) {
-				t.Errorf("prepared %s under version %c, applied under %c: %q, want %q (%v)", name, versions[0], versions[1], got, want, err)
+				t.Errorf("prepared %s under version %d, applied under %d: %q, want %q (%v)", name, versions[0], versions[1], got, want, err)
 			}
 		}
 	}
 	if batches != 2 {
-		t.Errorf("%d batches were verified, and two entries were prepared under version 2", batches)
+		t.Errorf("%d batches were verified, and two entries were prepared under the newest version", batches)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
@@ -82,7 +83,7 @@ func TestAServerUsesAnApprovalOnlyWhileItHolds(t *testing.T) {
 		"server's rule is other": {approval.CodeOtherRule, func(p *pushing) { p.body.Subject, p.body.Rule = p.subject, "other" }},
 		"rule changed":           {approval.CodeOtherRule, (*pushing).dropAda},
 		"asked under new rule":   {"", func(p *pushing) { p.dropAda(); p.vote("", "ben", p.open(call), agora.Yes) }},
-		"restored":               {takeover.CodeVoided, func(p *pushing) { p.restore(feature.Changes) }},
+		"restored":               {takeover.CodeVoided, func(p *pushing) { p.restore(fsm.Version) }},
 		"not run": {revoked, func(p *pushing) {
 			expect(p.world, "", "author", takeover.KindReport, takeover.ReportBody{Subject: p.subject, Result: takeover.NotRun})
 		}},

@@ -42,10 +42,13 @@ func key(name string) sign.Key {
 	return k
 }
 
-func newGenesis(b testing.TB) membership.Genesis {
+func newGenesis(b testing.TB) membership.Genesis { return genesisAt(b, fsm.Version) }
+
+func genesisAt(b testing.TB, version uint64) membership.Genesis {
 	b.Helper()
 	op, node := key("op"), key("node")
-	g := membership.Genesis{V: 1, Name: "bench", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), Nonce: "AAAAAAAAAAAAAAAAAAAAAAAA",
+	g := membership.Genesis{V: 1, Name: "bench", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
+		Nonce:     membership.Nonce(version, make([]byte, 18)),
 		Operators: []membership.Operator{{ID: "op", JWK: op.Public().JWK()}}, Params: membership.DefaultParameters(),
 		Voters: []membership.Voter{{Node: node.Public().PeerID(), Operator: "op", PBFTKey: key("pbft").Public().X(), AttestKey: key("attest").Public().X()}}}
 	if err := g.SignBy(op); err != nil {
@@ -55,6 +58,8 @@ func newGenesis(b testing.TB) membership.Genesis {
 }
 
 func newWorld(b testing.TB) *world { return newWorldOf(b, newGenesis(b)) }
+
+func newWorldAt(b testing.TB, version uint64) *world { return newWorldOf(b, genesisAt(b, version)) }
 
 func newWorldOf(b testing.TB, g membership.Genesis) *world {
 	f, err := standard.New(nil, nil, 0)
@@ -76,6 +81,20 @@ func newWorldOf(b testing.TB, g membership.Genesis) *world {
 	}
 	w.unbound("author")
 	return w
+}
+
+// setVersion puts a state-machine version in force, without the approvals that an upgrade needs.
+func (w *world) setVersion(version uint64) {
+	w.Helper()
+	if err := w.store.Update(func(tx machine.Tx) error {
+		own, _, err := w.f.View(tx, membership.Name)
+		if err != nil {
+			return err
+		}
+		return own.Put([]byte("fsm_version"), fmt.Append(nil, version))
+	}); err != nil {
+		w.Fatal(err)
+	}
 }
 
 // unbound lifts the quotas of some.

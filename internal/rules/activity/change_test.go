@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -29,11 +30,11 @@ func TestATitleHasItsChangeOnlyFromVersion5(t *testing.T) {
 		action, want string
 	}{
 		{4, changingCall, "echo ⇒ x; git push"},
-		{5, changingCall, `git push — from: echo \u21d2 x; git push ⇒ ` +
+		{feature.Latest, changingCall, `git push — from: echo \u21d2 x; git push ⇒ ` +
 			`pushes 2 commits to main (12345678..22) at /shop: "Fix it", … ⇒ deletes a (11..00) at /shop ⇒ loses a`},
 		{4, plain, plain},
 		{5, plain, "Push to main (1..2) at shop"},
-		{5, `{"title":"a ⇒ b"}`, `a \u21d2 b`},
+		{feature.Latest, `{"title":"a ⇒ b"}`, `a \u21d2 b`},
 	} {
 		a := machine.Action{Body: canonicalText(t, `{"action":`+c.action+`}`)}
 		if got := Opened(c.version, "agora", a).Title; got != c.want {

@@ -66,7 +66,7 @@ func FuzzAcceptedClientDataNamesTheChallengeAndTheOrigin(f *testing.F) {
 	f.Add(`{"type":"webauthn.get","challenge":"","origin":"`, usual.AuthData[:36])
 	f.Fuzz(func(t *testing.T, clientData string, authData []byte) {
 		assertion := ada.Assert(yes, func(s *authenticator.Signed) { s.ClientData, s.AuthData = clientData, authData })
-		if passkey.VerifyAt(feature.PasskeyAlgorithms, ada.Passkey, yes, assertion) == nil {
+		if passkey.VerifyAt(feature.Latest, ada.Passkey, yes, assertion) == nil {
 			var got map[string]any
 			err := json.Unmarshal([]byte(strings.TrimPrefix(clientData, "\ufeff")), &got)
 			if err != nil || got["type"] != want[2] || got["challenge"] != want[4] || got["origin"] != want[6] {

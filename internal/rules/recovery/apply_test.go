@@ -46,7 +46,11 @@ func (w *world) opened(r *recovery.Record) {
 
 func TestTheRecordOpensTheNextEpochUnderEveryVersionButCannotBeSubmitted(t *testing.T) {
 	t.Parallel()
-	for version, code := range map[uint64]string{1: machine.CodeUnknownKind, 2: machine.CodeNotAuthorized} {
+	for version := uint64(1); version <= fsm.Version; version++ {
+		code := machine.CodeNotAuthorized
+		if version == 1 {
+			code = machine.CodeUnknownKind
+		}
 		w := newWorld(t, version, "a", "a", "c", "d")
 		w.do("a", membership.KindRemove, membership.Remove{Node: w.node(3)})
 		r := w.signed(w.reports(0, 1))
@@ -108,7 +112,7 @@ func TestAStoredHeadAboveTheCertificateIsKeptIfItExtendsIt(t *testing.T) {
 
 func TestARecoveryOverridesAChangeOfVotersThatWasCertifiedButNotAttested(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, 2, "ops", "ops", "ops", "ops")
+	w := newWorld(t, fsm.Version, "ops", "ops", "ops", "ops")
 	w.do("ops", membership.KindRemove, membership.Remove{Node: w.node(0)})
 	r := w.signed(w.reports(0, 1))
 	link := must(w.recover(r))
@@ -117,13 +121,13 @@ func TestARecoveryOverridesAChangeOfVotersThatWasCertifiedButNotAttested(t *test
 	_, err := w.recover(w.signed(w.reports(2, 3)))
 	w.refused(recovery.CodeBad, err)
 
-	w = newWorld(t, 2, "ops", "ops", "ops", "ops")
+	w = newWorld(t, fsm.Version, "ops", "ops", "ops", "ops")
 	w.do("ops", membership.KindRemove, membership.Remove{Node: w.node(0)})
 	w.tick() // the new epoch has an entry, so it is not overridden
 	_, err = w.recover(w.signed(w.reports(0, 1)))
 	w.refused(recovery.CodeBad, err)
 
-	w = newWorld(t, 2, "ops", "ops", "ops", "ops")
+	w = newWorld(t, fsm.Version, "ops", "ops", "ops", "ops")
 	invitation, joiner := w.key("invitation"), w.key("joiner").Public().PeerID()
 	w.do("ops", membership.KindInvite, membership.Invite{Key: invitation.Public().X(), Role: membership.RoleVoter, ExpiresInMS: 1000})
 	join := membership.Join{Invitation: invitation.Public().X(), Role: membership.RoleVoter, PBFTKey: w.key("p").Public().X(), AttestKey: w.key("q").Public().X()}
@@ -180,7 +184,7 @@ func TestAVerifierStopsAtARecoveryUntilItsHashIsAccepted(t *testing.T) {
 	forged := p.Links[0]
 	forged.Text = bytes.ReplaceAll(forged.Text, []byte(r.Closings[0].AttestKey), []byte(w.key("thief").Public().X()))
 	w.refused(attest.CodeWrongProof, w.trust(r.Hash()).Follow([]proof.Leaf{forged}))
-	w.refused(attest.CodeWrongProof, newWorld(t, 1, "a").trust(r.Hash()).Follow(p.Links))
+	w.refused(attest.CodeWrongProof, newWorld(t, fsm.Version, "a").trust(r.Hash()).Follow(p.Links))
 	w.refused(attest.CodeWrongProof, w.trust(r.Hash()).Follow([]proof.Leaf{{Text: canon.MustMarshal("x")}}))
 
 	informed := w.trust(r.Hash())

@@ -7,16 +7,17 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/recovery"
 	"github.com/deliberd/deliberd/machine"
 )
 
-func four(t testing.TB) *world { return newWorld(t, 2, "a", "b", "c", "d") }
+func four(t testing.TB) *world { return newWorld(t, fsm.Version, "a", "b", "c", "d") }
 
 func TestFewerReportsThanIntersectEveryQuorumAreRefused(t *testing.T) {
 	t.Parallel()
 	for n, needed := range map[int]int{1: 1, 2: 1, 3: 2, 4: 2, 5: 2, 6: 3, 7: 3} {
-		w := newWorld(t, 2, slices.Repeat([]string{"ops"}, n)...)
+		w := newWorld(t, fsm.Version, slices.Repeat([]string{"ops"}, n)...)
 		reports := w.reports([]int{0, 1, 2}[:needed]...)
 		w.signed(reports)
 		few := reports[1:]
@@ -51,7 +52,7 @@ func TestALaterCheckpointRaisesTheBase(t *testing.T) {
 	if r := must(recovery.Make(reports, []string{w.checkpoint(1, later)}, nil)); r.Base() != later {
 		t.Errorf("with a client's checkpoint the base is %s", r.Base())
 	}
-	_, err := recovery.Make(reports, []string{newWorld(t, 2, "other").checkpoint(1, later)}, nil)
+	_, err := recovery.Make(reports, []string{newWorld(t, fsm.Version, "other").checkpoint(1, later)}, nil)
 	w.refused(recovery.CodeBad, err)
 
 	reports[1].Checkpoint = w.checkpoint(1, later)

@@ -53,7 +53,7 @@ func (w *world) survivedBy(node string) *recovery.Record {
 
 func TestARecoveryConfirmsNoVoter(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, 4, "a", "b")
+	w := newWorld(t, fsm.Version, "a", "b")
 	node, link := w.seatsForB()
 	r := w.survivedBy(node)
 	recovered := must(w.recover(r))
@@ -71,9 +71,9 @@ func TestARecoveryJustAfterTheUpgradeLeavesTheUnconfirmedVotersToBeNamed(t *test
 	w := newWorld(t, 3, "a", "b")
 	node, _ := w.seatsForB()
 	for _, v := range w.epoch.Voters {
-		w.do(v.Node, membership.KindAnnounce, membership.Announce{Addrs: []string{"/ip4/192.0.2.1/tcp/1"}, Speaks: 4})
+		w.do(v.Node, membership.KindAnnounce, membership.Announce{Addrs: []string{"/ip4/192.0.2.1/tcp/1"}, Speaks: fsm.Version})
 	}
-	w.do("b", membership.KindUpgrade, membership.Upgrade{Version: 4})
+	w.do("b", membership.KindUpgrade, membership.Upgrade{Version: fsm.Version})
 	must(w.recover(w.survivedBy(node)))
 	w.do(node, membership.KindRestate, membership.None{})
 	if must(membership.Epoch(w.members())) != 4 || must(membership.NeedsRestating(w.members())) {

@@ -9,6 +9,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/recovery"
@@ -61,7 +62,7 @@ func (w *world) recordAfterAnHour() *recovery.Record {
 
 func TestARetrySeesAVoidedHoldThatHasJustExpired(t *testing.T) {
 	t.Parallel()
-	w := withOpenRequest(t, feature.RecoveryFirst)
+	w := withOpenRequest(t, fsm.Version)
 	w.do("bot", "gate.hold", takeover.HoldBody{Key: callKey, Attempt: actionAt(w.now() + 1), TimeoutMS: minute})
 	w.ask(nil, 0)
 	c, late := w.certify(0, w.head()), func(c *recovery.Closing) { c.Stamp += minute + minute/2 }
@@ -76,7 +77,7 @@ func TestARetrySeesAVoidedHoldThatHasJustExpired(t *testing.T) {
 
 func TestALongOutageDoesNotHideThatACallMayHaveRun(t *testing.T) {
 	t.Parallel()
-	w := withOpenRequest(t, feature.RecoveryFirst)
+	w := withOpenRequest(t, fsm.Version)
 	approve := func(round string) { w.do("kim", agora.KindVote, agora.VoteBody{RoundID: round, Choice: agora.Yes}) }
 	approve(w.ask(&machine.RequestName{ID: "limited", Key: callKey}, minute))
 	w.do("bot", "gate.hold", takeover.HoldBody{Key: callKey, Attempt: actionAt(w.now() + 1), TimeoutMS: minute})
@@ -97,7 +98,7 @@ func TestTimeoutsPassUnderVersion4AndBesideARefusedRecovery(t *testing.T) {
 	must(w.recover(w.recordAfterAnHour()))
 	w.hasStatus("open", "timed-out")
 
-	w = withOpenRequest(t, feature.RecoveryFirst)
+	w = withOpenRequest(t, fsm.Version)
 	stale := w.recordAfterAnHour()
 	w.tick()
 	_, err := w.recover(stale)

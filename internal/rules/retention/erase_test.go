@@ -3,6 +3,7 @@ package retention
 import (
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
@@ -10,7 +11,8 @@ import (
 func TestASnapshotIsHeldOnceMoreVotersHavePurgedThanMayLie(t *testing.T) {
 	t.Parallel()
 	voters := machine.Committee{Members: []machine.Member{{Node: "a"}, {Node: "b"}, {Node: "c"}, {Node: "d"}}}
-	tx, ctx := machinetest.Mem{}, machine.Ctx{Epoch: 1, World: &machinetest.World{Committees: map[uint64]machine.Committee{1: voters}}}
+	world := &machinetest.World{Committees: map[uint64]machine.Committee{1: voters}}
+	tx, ctx := machinetest.Mem{}, machine.Ctx{Epoch: 1, Version: feature.Latest, World: world}
 	for _, report := range []struct {
 		node, erasure string
 		held          bool

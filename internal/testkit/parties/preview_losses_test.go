@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -83,7 +82,7 @@ func TestWhoHasDeclinedIsNamedAndCanStillAgree(t *testing.T) {
 }
 
 func TestThePreviewOfRetentionSaysWhatIsArchived(t *testing.T) {
-	c := newCouncil(t, feature.ChangeQuorums)
+	c := newCouncil(t, fsm.Version)
 	for afterMS, want := range map[int]string{5000: "archived 5 seconds after", 0: "no more decisions"} {
 		e, code := c.preview(as("acme"), "membership.retain", object{"after_ms": afterMS})
 		if !strings.Contains(strings.Join(e.Notes, "\n"), want) {
@@ -93,7 +92,7 @@ func TestThePreviewOfRetentionSaysWhatIsArchived(t *testing.T) {
 }
 
 func TestAnAgreementCountsOnlyForItsResetAndWhileItsKeyStands(t *testing.T) {
-	c := deployCluster(t, feature.AgreedResets)
+	c := deployCluster(t, fsm.Version)
 	c.doAll("membership.claim", object{"pattern": "acme.*", "owners": []string{"acme"}}, "acme", "bolt", "cora")
 	v, _ := readAs(c, "acme", registry.QueryDomain, registry.DomainParams{Domain: ruled})
 	agreement, other := v.Reset.Agreement(), v.Reset.Agreement()

@@ -308,15 +308,15 @@ func TestAResetSkipsItsNoticeOnlyIfAllHaveAgreed(t *testing.T) {
 		before  func(*cluster)
 		done    bool
 	}{
-		"an owner has left":     {feature.AgreedResets, leaves, true},
+		"an owner has left":     {fsm.Version, leaves, true},
 		"an earlier version":    {feature.Authority, leaves, false},
-		"an owner was expelled": {feature.AgreedResets, retire("acme", "cora"), false},
-		"an owner is silent":    {feature.AgreedResets, func(*cluster) {}, false},
-		"a member was revoked": {feature.AgreedResets, func(c *cluster) {
+		"an owner was expelled": {fsm.Version, retire("acme", "cora"), false},
+		"an owner is silent":    {fsm.Version, func(*cluster) {}, false},
+		"a member was revoked": {fsm.Version, func(c *cluster) {
 			leaves(c)
 			c.do("acme", "registry.revoke", object{"id": "cyd", "reason": "in the way"})
 		}, false},
-		"a member was re-keyed": {feature.AgreedResets, func(c *cluster) {
+		"a member was re-keyed": {fsm.Version, func(c *cluster) {
 			leaves(c)
 			body, err := registry.NewRotate(c.genesis, "cyd", key(previewKeys[0]))
 			c.must(err)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -70,7 +69,7 @@ func (c council) logged(event string) bool {
 }
 
 func TestARemovalDoesNotCompleteAChangeThatLackedItsQuorum(t *testing.T) {
-	for version, rekeyed := range map[uint64]bool{4: true, feature.ChangeQuorums: false} {
+	for version, rekeyed := range map[uint64]bool{4: true, 5: false, fsm.Version: false} {
 		c := newCouncil(t, version)
 		body := object{"id": "cora", "key": key("stolen").Public().X()}
 		theft := c.propose("membership.rekey_operator", body, "acme", "bolt")
@@ -93,7 +92,7 @@ func TestEveryKindOfChangeEndsWhenTooManySayNo(t *testing.T) {
 		"membership.invite": {"key": key("invitation").Public().X(), "role": "voter", "expires_in_ms": 3600_000},
 		"registry.quota":    {"principal": "dune"},
 	} {
-		c := newCouncil(t, feature.ChangeQuorums)
+		c := newCouncil(t, fsm.Version)
 		change := c.propose(kind, body, "acme", "bolt")
 		c.say("reject", change, "bolt", "bolt")
 		c.say("approve", change, "cora") // bolt's approval is gone
@@ -109,7 +108,7 @@ func TestEveryKindOfChangeEndsWhenTooManySayNo(t *testing.T) {
 }
 
 func TestAnOperatorsLatestAnswerCounts(t *testing.T) {
-	c := newCouncil(t, feature.ChangeQuorums)
+	c := newCouncil(t, fsm.Version)
 	removal := object{"node": nodeOf("dune").id}
 	c.say("reject", c.propose("membership.remove", removal, "acme"), "acme") // nobody wants it any more
 	change := c.propose("membership.remove", removal, "acme")
@@ -122,7 +121,7 @@ func TestAnOperatorsLatestAnswerCounts(t *testing.T) {
 }
 
 func TestARetirementEndsTheChangesThatCanNoLongerBeMade(t *testing.T) {
-	c := newCouncil(t, feature.ChangeQuorums)
+	c := newCouncil(t, fsm.Version)
 	opposed := c.propose("membership.retain", object{"after_ms": 5000}, "acme")
 	open := c.propose("membership.retain", object{"after_ms": 6000}, "acme", "bolt")
 	quota := c.propose("registry.quota", object{"principal": "dune"}, "acme")
@@ -138,7 +137,7 @@ func TestARetirementEndsTheChangesThatCanNoLongerBeMade(t *testing.T) {
 func TestAnOperatorCannotCancelTheVoteOnItsLimits(t *testing.T) {
 	low := machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 1}
 	for _, limit := range []membership.Limit{{Principal: "dune", Total: 1 << 30}, {Principal: nodeOf("dune").id, Quota: &low}} {
-		c := newCouncil(t, feature.ChangeQuorums)
+		c := newCouncil(t, fsm.Version)
 		change := c.send(as("dune"), "membership.limit", limit, "").ActionID
 		c.say("approve", change, "acme")
 		c.say("cancel", change, "dune")
@@ -147,7 +146,7 @@ func TestAnOperatorCannotCancelTheVoteOnItsLimits(t *testing.T) {
 }
 
 func TestRetirementsDoNotLowerTheQuorumOfAPendingChange(t *testing.T) {
-	c := newCouncil(t, feature.ChangeQuorums)
+	c := newCouncil(t, fsm.Version)
 	quota := c.propose("registry.quota", object{"principal": "acme"}, "acme")
 	c.propose("membership.retire_operator", object{"id": "dune", "expel": true}, "acme", "bolt", "cora")
 	c.say("approve", quota, "bolt")
@@ -157,21 +156,21 @@ func TestRetirementsDoNotLowerTheQuorumOfAPendingChange(t *testing.T) {
 }
 
 func TestOneNoDoesNotEndAnUnsignedRemoval(t *testing.T) {
-	c := newCouncil(t, feature.ChangeQuorums)
+	c := newCouncil(t, fsm.Version)
 	change := c.propose("membership.remove", object{"node": nodeOf("dune").id, "unsigned": true}, "acme")
 	c.say("reject", change, "dune")
 	c.wantPending(change, true)
 }
 
 func TestAChangeThatLacksNothingIsPreviewedAsMade(t *testing.T) {
-	c := newCouncil(t, feature.ChangeQuorums)
+	c := newCouncil(t, fsm.Version)
 	c.propose("membership.retire_operator", object{"id": "dune", "expel": true}, "acme", "bolt", "cora")
 	change := c.propose("registry.quota", object{"principal": "cora"}, "acme")
 	c.propose("membership.add_operator", object{"id": "erin", "key": key("erin").Public().X()}, "acme", "bolt")
 	c.say("approve", change, "bolt")
 	c.propose("membership.retire_operator", object{"id": "erin"}, "acme", "bolt")
 	c.propose("membership.remove", object{"node": nodeOf("cora").id}, "acme", "bolt")
-	announcement := membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/7001"}, Speaks: feature.ChangeQuorums}
+	announcement := membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/7001"}, Speaks: fsm.Version}
 	if refusal := c.send(nodeOf("acme"), "membership.announce", announcement, "").Refusal; refusal != nil {
 		t.Fatal(refusal)
 	}
@@ -184,7 +183,7 @@ func TestAChangeThatLacksNothingIsPreviewedAsMade(t *testing.T) {
 }
 
 func TestAnOperatorCannotCancelTheVoteOnItsQuota(t *testing.T) {
-	c := newCouncil(t, feature.ChangeQuorums, "erin") // who has no voter, but a vote
+	c := newCouncil(t, fsm.Version, "erin") // who has no voter, but a vote
 	low := machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 1}
 	throttle := object{"principal": "dune", "quota": low}
 	change := c.propose("registry.quota", throttle, "dune", "acme")
@@ -245,7 +244,7 @@ func TestEveryChangeHadBothQuorums(t *testing.T) {
 	}
 	acrossEpochs := 0
 	for seed := range uint64(40) {
-		r, c := rand.New(rand.NewPCG(seed, 81)), newCouncil(t, feature.ChangeQuorums, "erin")
+		r, c := rand.New(rand.NewPCG(seed, 81)), newCouncil(t, fsm.Version, "erin")
 		proposedIn := map[string]council{}
 		c.propose("membership.remove", object{"node": nodeOf("dune").id}, "acme")
 		for range 120 {

@@ -53,7 +53,8 @@ func key(name string) sign.Key {
 }
 
 func newCluster(t testing.TB) *cluster {
-	g := membership.Genesis{V: 1, Name: "test", CreatedAt: "2026-01-01T00:00:00.000Z", Nonce: strings.Repeat("A", 22), Params: membership.DefaultParameters(),
+	g := membership.Genesis{V: 1, Name: "test", CreatedAt: "2026-01-01T00:00:00.000Z",
+		Nonce: membership.Nonce(fsm.Version, make([]byte, 16)), Params: membership.DefaultParameters(),
 		Operators: []membership.Operator{{ID: "op", JWK: key("op").Public().JWK()}},
 		Voters:    []membership.Voter{{Node: key("node").Public().PeerID(), Operator: "op", PBFTKey: key("pbft").Public().X(), AttestKey: key("attest").Public().X()}}}
 	if err := g.SignBy(key("op")); err != nil {

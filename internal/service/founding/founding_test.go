@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -18,7 +19,7 @@ func signedGenesis(t *testing.T) membership.Genesis {
 		return key
 	}
 	g := membership.Genesis{V: 1, Name: "three", CreatedAt: "2026-03-01T12:00:00.000Z",
-		Nonce: membership.Nonce(5, make([]byte, 18)), Params: membership.DefaultParameters()}
+		Nonce: membership.Nonce(feature.Latest, make([]byte, 18)), Params: membership.DefaultParameters()}
 	keys := []sign.Key{newKey(), newKey(), newKey()}
 	for i, id := range []string{"a", "b", "c"} {
 		g.Operators = append(g.Operators, membership.Operator{ID: id, JWK: keys[i].Public().JWK()})

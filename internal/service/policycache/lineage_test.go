@@ -41,7 +41,8 @@ func newPaper() (p paper) {
 	operator := newKey()
 	p.voter, p.key = newVoter()
 	p.genesis = membership.Genesis{
-		V: membership.GenesisVersion, Name: "paper", CreatedAt: "2026-01-01T00:00:00.000Z", Nonce: "AAAAAAAAAAAAAAAAAAAAAA",
+		V: membership.GenesisVersion, Name: "paper", CreatedAt: "2026-01-01T00:00:00.000Z",
+		Nonce:  membership.Nonce(fsm.Version, make([]byte, 16)),
 		Params: membership.DefaultParameters(), Voters: []membership.Voter{p.voter},
 		Operators: []membership.Operator{{ID: "op", JWK: operator.Public().JWK()}},
 	}

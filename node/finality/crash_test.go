@@ -145,7 +145,7 @@ func (p *pair) renew() {
 		}
 		return err == nil
 	})
-	p.log(p.action(p.node, p.cfg.Self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x}))
+	p.log(p.action(p.node, p.cfg.Self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x, AttestProof: p.KeyProof()}))
 }
 
 // A cluster goes through three epochs, and its founder crashes once, at any change

@@ -368,6 +368,7 @@ func TestAReadWaitsUntilWhatIsCertifiedIsFinalOrAResetIsAttested(t *testing.T) {
 
 func TestAnEpochWhoseEndMayStayUnsignedGoesOnAfterFiveSecondsAndAfterARestart(t *testing.T) {
 	settled(t, func(q *quartet, wait func()) {
+		q.setVersion("3") // its state does not record which epochs may end unsigned, so a waiver applies to any
 		q.Applied(q.admit(q.key())...)
 		q.SkipSignatures(1)
 		if wait(); q.path.Group().Epoch != 1 || q.finalSize() == q.now().Size {
@@ -390,6 +391,7 @@ func TestAWaiverEndsWithTheRevocationOfItsEntry(t *testing.T) {
 	for _, waiverComes := range []string{"before", "after"} {
 		t.Run(waiverComes, func(t *testing.T) {
 			settled(t, func(q *quartet, wait func()) {
+				q.setVersion("3") // its state does not record which epochs may end unsigned, so a waiver applies to any
 				q.Applied(q.admit(q.key())...)
 				if waiverComes == "before" {
 					q.SkipSignatures(1)

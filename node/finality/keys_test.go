@@ -19,6 +19,7 @@ func TestAVoterWhoseNextKeyIsTakenMakesAnother(t *testing.T) {
 		s.must(err)
 		return x
 	}
+	s.setVersion("3") // later versions let nobody take a key by naming it first
 	offered := next()
 	if next() != offered {
 		t.Fatal("it makes a key without a reason")
@@ -38,7 +39,6 @@ func TestAVoterWhoseNextKeyIsTakenMakesAnother(t *testing.T) {
 
 func TestAWaiverThatTheStateDoesNotAllowHasNoEffect(t *testing.T) {
 	settled(t, func(q *quartet, wait func()) {
-		q.setVersion("4")
 		q.Applied(q.admit(q.key())...)
 		q.SkipSignatures(1)
 		time.Sleep(2 * signingGrace)

@@ -221,7 +221,7 @@ func TestAttestationGoesOnWhenThereIsRoomAgain(t *testing.T) {
 			s := alone(t)
 			x, err := s.NextKey()
 			s.must(err)
-			s.Applied(s.act(s.node, s.cfg.Self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x}))
+			s.Applied(s.act(s.node, s.cfg.Self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x, AttestProof: s.KeyProof()}))
 			entries := []fsm.Outcome{s.apply()}
 			if c.epoch == 2 {
 				entries = append(entries, s.admit(s.key())...)
@@ -289,7 +289,7 @@ func TestAKeyStaysUntilItsEpochIsClosed(t *testing.T) {
 		x, err := s.NextKey()
 		s.must(err)
 		named = append(named, x)
-		outcomes = append(outcomes, s.act(s.node, self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x}))
+		outcomes = append(outcomes, s.act(s.node, self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x, AttestProof: s.KeyProof()}))
 		if id := other.Public().PeerID(); epoch == 1 {
 			outcomes = append(outcomes, s.act(s.operator, "op", string(membership.KindRemove), membership.Remove{Node: id}))
 			other = s.key()

@@ -73,7 +73,7 @@ func TestAStateIsProvenInAnEpochInWhichNothingIsAttestedYet(t *testing.T) {
 	s.Applied(outcomes...)
 	s.reaches(2)
 	seq, sum := outcomes[2].Checkpoint.Seq, [32]byte{1}
-	s.Dumped(seq, sum)
+	s.DumpedWithSize(seq, sum, 100)
 	text, signed := s.ProveState(seq, 1)
 	for began := time.Now(); !signed && time.Since(began) < time.Minute; text, signed = s.ProveState(seq, 1) {
 		time.Sleep(time.Millisecond)
@@ -119,7 +119,7 @@ func TestAKeyIsNamedOnce(t *testing.T) {
 	s := alone(t)
 	x, err := s.NextKey()
 	s.must(err)
-	s.act(s.node, s.cfg.Self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x})
+	s.act(s.node, s.cfg.Self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x, AttestProof: s.KeyProof()})
 	if again, err := s.NextKey(); err != nil || x == "" || again != "" {
 		t.Errorf("%q is named, and then %q, %v", x, again, err)
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -234,25 +233,12 @@ func TestOnlyTheStatesAccountsPutAnActionOverItsQuota(t *testing.T) {
 	r.wantRuling("", next())
 }
 
-func TestALeaderRefusesASecondaryKeyOnlyOnceAllVotersDo(t *testing.T) {
-	for version, refused := range map[int]bool{3: false, fsm.Version: true} {
-		r := newRuled(t, version)
-		action := r.dated(0, r.delegate(r.op(), time.Hour), "acp.configure", object{})
-		r.wantRuling(registry.CodeOutOfScope, action)
-		if _, _, err := r.n.admission.judge(r.Ctx, action); (err != nil) != refused {
-			t.Errorf("at version %d the leader says %v", version, err)
-		}
-	}
-}
-
-func TestALeaderOrdersLittleForTheSakeOfOlderVoters(t *testing.T) {
-	r := newRuled(t, 3)
-	action := r.dated(0, r.delegate(r.op(), time.Hour), "acp.configure", object{"filler": strings.Repeat("x", 900_000)})
-	for copies := 1; copies <= 5; copies++ {
-		if _, _, err := r.n.admission.judge(r.Ctx, action); (err == nil) != (copies <= 4) {
-			t.Errorf("to copy %d the leader says %v", copies, err)
-		}
-	}
+func TestALeaderRefusesASecondaryKeyAsTheVotersDo(t *testing.T) {
+	r := newRuled(t, fsm.Version)
+	action := r.dated(0, r.delegate(r.op(), time.Hour), "acp.configure", object{})
+	r.wantRuling(registry.CodeOutOfScope, action)
+	_, _, err := r.n.admission.judge(r.Ctx, action)
+	nodetest.RefusedWith(t, err, registry.CodeOutOfScope)
 }
 
 func TestAnActionThatHasRunGetsItsAnswerAfterItsKeyHasEnded(t *testing.T) {

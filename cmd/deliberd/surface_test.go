@@ -5,7 +5,8 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
+	"maps"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -48,23 +49,18 @@ func TestEveryReleasedCommandFlagMethodRouteToolAndSettingStillExists(t *testing
 	if err != nil {
 		t.Fatal(err)
 	}
-	releases, err := surface.Releases()
+	release, err := surface.Released()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, release := range releases {
-		breaks := surface.Breaks(release, today)
-		for _, e := range surface.Exceptions {
-			if e.Release != name {
-				continue
-			}
-			before := len(breaks)
-			if breaks = slices.DeleteFunc(breaks, func(b string) bool { return strings.HasPrefix(b, e.Break) }); len(breaks) == before {
-				t.Errorf("release %s: the exception %q matches no break; remove it", name, e.Break)
-			}
-		}
-		if len(breaks) > 0 {
-			t.Errorf("programs written against release %s break; keep the old names beside the new ones:\n%s", name, strings.Join(breaks, "\n"))
-		}
+	if runtime.GOOS != "linux" { // the jepsen commands exist only there
+		maps.DeleteFunc(release, func(item string, _ surface.Facts) bool {
+			return strings.HasPrefix(item, "command deliberd jepsen")
+		})
+	}
+	if breaks := surface.Breaks(release, today); len(breaks) > 0 {
+		t.Errorf("programs that follow the last release's docs would break:\n%s\n"+
+			"If that is deliberate, give the upgrade step in CHANGELOG.md and edit %s.",
+			strings.Join(breaks, "\n"), surface.ReleasedFile)
 	}
 }

@@ -6,11 +6,7 @@ import (
 	"strings"
 )
 
-// deprecatedForm ends the name of the item that describes the deprecated form of a method.
-const deprecatedForm = " (deprecated form)"
-
 // Breaks lists what a program written against a release would miss today, sorted.
-// A method that has a deprecated form serves the release if either form does.
 func Breaks(release, today Surface) []string {
 	var all []string
 	for _, item := range slices.Sorted(maps.Keys(release)) {
@@ -19,13 +15,7 @@ func Breaks(release, today Surface) []string {
 			all = append(all, item+": is gone")
 			continue
 		}
-		found := breaks(release[item], now)
-		if earlier, ok := today[item+deprecatedForm]; ok {
-			if other := breaks(release[item], earlier); len(other) < len(found) {
-				found = other
-			}
-		}
-		for _, b := range found {
+		for _, b := range breaks(release[item], now) {
 			all = append(all, item+": "+b)
 		}
 	}

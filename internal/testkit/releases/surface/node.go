@@ -24,15 +24,13 @@ func (s Surface) addNode(ctx context.Context, p Program, url string) error {
 			return err
 		}
 	}
+	text, err := p.output(ctx, "", "token", "issue", "agent")
+	if err != nil {
+		return err
+	}
 	var issued struct{ Token string }
-	if s["command deliberd token issue"] != nil {
-		text, err := p.output(ctx, "", "token", "issue", "agent")
-		if err != nil {
-			return err
-		}
-		if err := json.Unmarshal([]byte(text), &issued); err != nil || issued.Token == "" {
-			return errors.Join(err, errors.New("deliberd token issue printed no token"))
-		}
+	if err := json.Unmarshal([]byte(text), &issued); err != nil || issued.Token == "" {
+		return errors.Join(err, errors.New("deliberd token issue printed no token"))
 	}
 	return errors.Join(s.addMethods(ctx, url), s.addTools(ctx, p), s.addRoutes(ctx, url, issued.Token))
 }
@@ -70,7 +68,7 @@ func (s Surface) addMethods(ctx context.Context, url string) error {
 				Name       string
 				Auth       string   `json:"x-auth"`
 				By         []string `json:"x-by"`
-				Deprecated *form    `json:"x-deprecated-form"`
+				Deprecated bool
 			}
 		}
 	}
@@ -78,17 +76,14 @@ func (s Surface) addMethods(ctx context.Context, url string) error {
 		return errors.Join(err, fmt.Errorf("rpc.discover answered %.200q", text))
 	}
 	for _, m := range answer.Result.Methods {
-		add := func(item string, shape form) {
-			facts := s.item(item)
-			facts.addForm(shape)
-			facts["auth "+m.Auth] = true
-			for _, kind := range m.By {
-				facts["by "+kind] = true
-			}
+		if m.Deprecated {
+			continue
 		}
-		add("rpc "+m.Name, m.form)
-		if m.Deprecated != nil {
-			add("rpc "+m.Name+deprecatedForm, *m.Deprecated)
+		facts := s.item("rpc " + m.Name)
+		facts.addForm(m.form)
+		facts["auth "+m.Auth] = true
+		for _, kind := range m.By {
+			facts["by "+kind] = true
 		}
 	}
 	return nil
@@ -100,9 +95,6 @@ const listTools = `{"jsonrpc":"2.0","id":1,"method":"initialize","params":{"prot
 `
 
 func (s Surface) addTools(ctx context.Context, p Program) error {
-	if s["command deliberd mcp"] == nil {
-		return nil
-	}
 	for _, kind := range principals {
 		text, err := p.output(ctx, listTools, "mcp", "--key", kind)
 		if err != nil {

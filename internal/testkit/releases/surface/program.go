@@ -93,13 +93,19 @@ func withNode(ctx context.Context, p Program, use func(url string) error) error 
 // placeholder such as NAME or strategy. A boolean has neither.
 var flagLine = regexp.MustCompile(`(?m)^  (?:(-\w), |    )(--[\w-]+)(?: ((?:string|u?int|float|duration)\w*)| (\S.*?))?  `)
 
+// forDevelopers are the commands that only the pages in docs/internals describe.
+var forDevelopers = []string{"jepsen adversary", "jepsen attacks", "jepsen clean", "jepsen report", "jepsen shrink"}
+
 // addCommand adds a command with its flags, and the commands below it.
 func (s Surface) addCommand(ctx context.Context, p Program, path []string) error {
+	if slices.Contains(forDevelopers, strings.Join(path, " ")) {
+		return nil
+	}
 	help, err := p.output(ctx, "", append(slices.Clone(path), "--help")...)
 	if err != nil {
 		return err
 	}
-	if path == nil && strings.Contains(help, "deliberd help all") { // after 0.4.0, --help lists only the everyday flags
+	if path == nil { // --help lists only the everyday flags
 		if help, err = p.output(ctx, "", "help", "all"); err != nil {
 			return err
 		}
@@ -108,7 +114,7 @@ func (s Surface) addCommand(ctx context.Context, p Program, path []string) error
 	if !ok {
 		return fmt.Errorf("the help of %q lists no flags", path)
 	}
-	facts := s.item(strings.Join(append([]string{"command deliberd"}, path...), " "))
+	facts := s.item(strings.Join(append([]string{rootCommand}, path...), " "))
 	for _, m := range flagLine.FindAllStringSubmatch(flags, -1) {
 		shorthand, name, typ, placeholder := m[1], m[2], m[3], m[4]
 		kind := "value"

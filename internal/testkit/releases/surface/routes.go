@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// routes are the routes of all releases. A node does not list its routes, so [Read]
-// asks it for each of these. Add a new route here before freezing a release that has it.
+// routes are the routes that the user docs show, by name or as part of a protocol. A node does not list its routes, so
+// [Read] asks it for each of these. Add a route here when a page describes it.
 var routes = []string{
 	"POST /rpc", "GET /events", "GET /healthz", "GET /readyz", "GET /metrics", "POST /mcp", "DELETE /mcp",
 	"GET /.well-known/agent-card.json", "GET /.well-known/agent.json", "GET /.well-known/pulse.json", "GET /.well-known/webhook-keys.json",
 
-	"POST /a2a", "POST /a2a/", "POST /a2a/v0.3", "POST /a2a/v0.3/",
-	"POST /a2a/rest/message:send", "POST /a2a/rest/message:stream", "GET /a2a/rest/extendedAgentCard",
+	"POST /a2a", "POST /a2a/v0.3",
+	"POST /a2a/rest/message:send", "POST /a2a/rest/message:stream",
 	"GET /a2a/rest/tasks", "GET /a2a/rest/tasks/ID", "POST /a2a/rest/tasks/ID:cancel",
 	"POST /a2a/rest/tasks/ID:subscribe", "GET /a2a/rest/tasks/ID:subscribe",
 	"POST /a2a/rest/tasks/ID/pushNotificationConfigs", "GET /a2a/rest/tasks/ID/pushNotificationConfigs",
@@ -28,8 +28,6 @@ var routes = []string{
 	"GET /coalitions", "POST /coalitions/ID/knocks", "POST /coalitions/ID/knocks/answer",
 
 	"POST /admin/coalitions", "GET /admin/coalitions", "GET /admin/coalitions/ID", "GET /admin/coalitions/ID/stubs",
-	"POST /admin/coalitions/ID/plans", "POST /admin/coalitions/ID/invitations", "POST /admin/coalitions/ID/host-events",
-	"POST /admin/coalitions/ID/admittance", "POST /admin/coalitions/ID/knocks/ID",
 	"POST /admin/tokens", "GET /admin/tokens", "DELETE /admin/tokens/ID",
 	"POST /admin/coalitions/ID/enrollments", "POST /admin/coalitions/ID/connectors", "POST /admin/coalitions/ID/model-calls",
 	"GET /admin/backup", "POST /admin/recovery/close", "POST /recovery",
@@ -56,8 +54,6 @@ var routes = []string{
 	"GET /.well-known/oauth-authorization-server", "GET /.well-known/oauth-authorization-server/ID",
 	"GET /.well-known/openid-configuration", "GET /oauth/jwks",
 	"POST /oauth/register", "GET /oauth/authorize", "POST /oauth/token", "POST /oauth/revoke",
-	"GET /oauth/consent", "POST /oauth/consent/key", "POST /oauth/consent/code", "POST /oauth/consent/invitation",
-	"GET /oauth/seats/ID", "POST /oauth/seats/ID/code", "POST /oauth/seats/ID/revoke",
 
 	"GET /", "GET /console/", "GET /.well-known/deliberd-nodes.json",
 }

@@ -1,15 +1,16 @@
-// Package surface lists what programs outside this module can rely on: commands,
-// flags, configuration keys, JSON-RPC methods, HTTP routes and MCP tools. [Read]
-// takes the list from a running program. Each release's list is frozen in testdata,
-// and a test in cmd/deliberd checks with [Breaks] that today's program still serves it.
+// Package surface lists what the user docs promise to programs outside this module: commands, flags, configuration
+// keys, JSON-RPC methods, HTTP routes and MCP tools. [Read] takes the list from a running program, and leaves out what
+// is hidden or deprecated. The file released.txt holds the list of the last release, and a test in cmd/deliberd checks
+// with [Breaks] that today's program still serves it.
+//
+// At a release, the command in the directory write replaces that file. To break the list on purpose, give the upgrade
+// step in CHANGELOG.md, and change or delete the list's line in the same commit.
 package surface
 
 import (
-	"embed"
+	_ "embed"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -67,38 +68,11 @@ func parse(text string) (Surface, error) {
 	return s, nil
 }
 
-//go:embed testdata/*.txt
-var frozen embed.FS
+// ReleasedFile is the list of the last release, from the module's root.
+const ReleasedFile = "internal/testkit/releases/surface/released.txt"
 
-// Releases returns the frozen list of every release, by the release's name.
-func Releases() (map[string]Surface, error) {
-	files, err := frozen.ReadDir("testdata")
-	if err != nil {
-		return nil, err
-	}
-	all := map[string]Surface{}
-	for _, f := range files {
-		text, err := frozen.ReadFile("testdata/" + f.Name())
-		if err != nil {
-			return nil, err
-		}
-		if all[strings.TrimSuffix(f.Name(), ".txt")], err = parse(string(text)); err != nil {
-			return nil, fmt.Errorf("%s: %w", f.Name(), err)
-		}
-	}
-	return all, nil
-}
+//go:embed released.txt
+var released string
 
-// Freeze writes the list of a release into dir, which is this package's testdata.
-// It never replaces a list.
-func (s Surface) Freeze(dir, release string) error {
-	f, err := os.OpenFile(filepath.Join(dir, release+".txt"), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-	if err != nil {
-		return err
-	}
-	if _, err := f.WriteString(s.String()); err != nil {
-		_ = f.Close() // the failed write is the error to report
-		return err
-	}
-	return f.Close()
-}
+// Released returns the list of the last release.
+func Released() (Surface, error) { return parse(released) }

@@ -2,8 +2,7 @@ package surface
 
 import (
 	"encoding/json"
-	"errors"
-	"io/fs"
+	"maps"
 	"reflect"
 	"slices"
 	"testing"
@@ -50,23 +49,50 @@ func TestOnlyChangesThatBreakACallerAreBreaks(t *testing.T) {
 	}
 }
 
-func TestADeprecatedFormServesARelease(t *testing.T) {
+func TestEveryReleasedNameIsMissedOnceItIsGone(t *testing.T) {
 	t.Parallel()
-	then, now := Facts{"params.round_id string": true}, Facts{"params.roundId string": true}
-	got := Breaks(Surface{"rpc m": then, "rpc gone": {}}, Surface{"rpc m": now, "rpc m" + deprecatedForm: then})
-	if want := []string{"rpc gone: is gone"}; !slices.Equal(got, want) {
-		t.Errorf("got breaks %q, want %q", got, want)
+	release, err := Released()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ item, fact, want string }{
+		{"command deliberd agora vote", "", "is gone"},
+		{"command deliberd agora vote", "--reason value", "lost --reason value"},
+		{"command deliberd", "--json bool", "lost --json bool"},
+		{"configuration", "http string", "lost http string"},
+		{"rpc acp.submit", "", "is gone"},
+		{"rpc agora.veto", "params.body.reason string", "lost params.body.reason string"},
+		{"rpc agora.get", "result.actionHash string", "lost result.actionHash string"},
+		{"route GET /events", "", "is gone"},
+		{"mcp acp_submit", "", "is gone"},
+	} {
+		today := maps.Clone(release)
+		if c.fact == "" {
+			delete(today, c.item)
+		} else {
+			today[c.item] = maps.Clone(release[c.item])
+			delete(today[c.item], c.fact)
+		}
+		if got, want := Breaks(release, today), []string{c.item + ": " + c.want}; !slices.Equal(got, want) {
+			t.Errorf("got breaks %q, want %q", got, want)
+		}
 	}
 }
 
-func TestAFrozenListIsNeverReplaced(t *testing.T) {
+func TestACompactListHasEachSharedFactOnce(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	if err := (Surface{"route GET /": {}}).Freeze(dir, "r"); err != nil {
-		t.Fatal(err)
-	}
-	if err := (Surface{}).Freeze(dir, "r"); !errors.Is(err, fs.ErrExist) {
-		t.Errorf("freezing a release again: got %v, want %v", err, fs.ErrExist)
+	const (
+		root = "command deliberd\n\t--as\tvalue\n\t--json\tbool\n\t--version\tbool\n"
+		own  = "command deliberd a\n\t--as\tint\tvalue\n\t--version\tbool\n"
+		tool = "mcp agora_vote\n\tparams.reason\tstring\n"
+		veto = "rpc agora.veto\n\tauth\tsignature\n\tparams.body.reason\tstring\n\tresult.result\tobject\n"
+		vote = "rpc agora.vote\n\tauth\tsignature\n\tparams.sig\tstring\n"
+		list = "rpc m\n\tauth\tbearer\n\tparams.limit\tinteger\n\tresult.next\tstring\n"
+	)
+	s, err := parse(root + own + "\t--json\tbool\n" + tool + "\tresult\tobject\n" +
+		veto + "\tparams.sig\tstring\n\tresult.seq\tinteger\n" + vote + list)
+	if got, want := s.Compact().String(), root+own+tool+veto+vote+list; err != nil || got != want {
+		t.Errorf("got %v and\n%s\nwant\n%s", err, got, want)
 	}
 }
 

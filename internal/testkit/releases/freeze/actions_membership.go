@@ -11,7 +11,7 @@ import (
 func (c *cluster) recordMembership() recorded {
 	c.foundWithTwoOperators()
 	c.changeOperators()
-	c.useFormerKinds()
+	c.inviteAndRemove()
 	c.grow(4)
 	c.renewKeys()
 	kill(c.nodes[3])
@@ -48,17 +48,17 @@ func (c *cluster) changeOperators() {
 	c.approve()
 }
 
-// useFormerKinds invites and removes under the names of the first release. It withdraws
+// inviteAndRemove invites a voter, and adds and removes an observer. It withdraws
 // the voter's invitation.
-func (c *cluster) useFormerKinds() {
+func (c *cluster) inviteAndRemove() {
 	approve := func() {
 		changes := c.Read("operator", "membership.changes", object{})
 		if id := session.Field(changes, "changes", 0, "change"); id != "" {
-			c.Do("second", "cluster.approve", object{"change": id})
+			c.Do("second", "membership.approve", object{"change": id})
 		}
 	}
 	key := publicKey()
-	c.Do("operator", "cluster.invite", object{"key": key, "role": "voter", "expires_in_ms": 3_600_000})
+	c.Do("operator", "membership.invite", object{"key": key, "role": "voter", "expires_in_ms": 3_600_000})
 	approve()
 	c.Do("operator", "membership.uninvite", object{"key": key})
 
@@ -66,7 +66,7 @@ func (c *cluster) useFormerKinds() {
 	c.configure(p, "join", c.invite("observer", "operator"))
 	c.start(p)
 	c.agree(p)
-	c.Do("operator", "cluster.remove", object{"node": p.record.ID})
+	c.Do("operator", "membership.remove", object{"node": p.record.ID})
 	approve()
 	kill(p)
 }

@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,7 +21,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
-	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/raftpath"
@@ -50,6 +51,13 @@ type fixture struct {
 func forEachFixture(t *testing.T, test func(*fixture)) {
 	for _, name := range []string{releases.One, releases.FourClean, releases.FourKilled} {
 		forEachRelease(t, name, test)
+	}
+}
+
+// onlyInE2EIfLarge keeps the default run short: it starts each release's single nodes, but no cluster of several.
+func (f *fixture) onlyInE2EIfLarge() {
+	if len(f.Nodes) > 1 {
+		testmode.E2E(f.t)
 	}
 }
 
@@ -106,26 +114,34 @@ func (m moved) DialContext(ctx context.Context, network, address string) (net.Co
 type cluster struct {
 	*fixture
 	*session.Session
-	nodes []*node.Node
+	configs []node.Config // of all stored nodes
+	nodes   []*node.Node  // that run
+	apis    moved
 }
 
 // start runs all nodes, on the day on which the fixture was frozen.
 func (f *fixture) start() *cluster {
-	ctx, cancel := context.WithTimeout(f.t.Context(), 2*time.Minute)
+	c := f.prepare()
+	c.run(c.configs...)
+	return c
+}
+
+// prepare returns the fixture's cluster without starting a node.
+func (f *fixture) prepare() *cluster {
+	ctx, cancel := context.WithTimeout(f.t.Context(), 5*time.Minute)
 	f.t.Cleanup(cancel)
-	peers, apis := moved{}, moved{}
-	c := &cluster{fixture: f}
+	peers := moved{}
+	c := &cluster{fixture: f, configs: make([]node.Config, len(f.Nodes)), apis: moved{}}
 	c.Session = &session.Session{Ctx: ctx, Cluster: f.Record.Cluster, Keys: f.path("keys"), Now: f.Clock(), Fatalf: f.t.Fatalf}
 	// HTTP reaches the nodes at their stored addresses.
-	c.HTTP = &http.Client{Transport: &http.Transport{DialContext: apis.DialContext, DisableKeepAlives: true}}
-	configs := make([]node.Config, len(f.Nodes))
+	c.HTTP = &http.Client{Transport: &http.Transport{DialContext: c.apis.DialContext, DisableKeepAlives: true}}
 	for i, stored := range f.Nodes {
 		const multiaddr = "/ip4/127.0.0.1/tcp/%d"
 		port, reservation, err := freeport.Reserve()
 		f.must(err)
 		f.t.Cleanup(func() { reservation.Close() })
 		peers[fmt.Sprint("127.0.0.1:", stored.Port)] = fmt.Sprint("127.0.0.1:", port)
-		configs[i] = node.Config{
+		c.configs[i] = node.Config{
 			Dir: f.path(stored.Dir), Clock: c.Now, Dialer: peers,
 			Listen: []string{fmt.Sprintf(multiaddr, port)}, Announce: []string{fmt.Sprintf(multiaddr, stored.Port)},
 			HTTP: "127.0.0.1:0", PublicURL: "http://" + f.Nodes[0].HTTP,
@@ -134,32 +150,33 @@ func (f *fixture) start() *cluster {
 			Logger: slog.New(slog.NewTextHandler(f.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 		}
 	}
-	c.startTogether(configs)
-	for i, n := range c.nodes {
-		c.URLs = append(c.URLs, n.URL())
-		apis[f.Nodes[i].HTTP] = strings.TrimPrefix(n.URL(), "http://")
-	}
 	return c
 }
 
-// startTogether starts the nodes at the same time, because a migration waits for all voters.
-func (c *cluster) startTogether(configs []node.Config) {
-	c.nodes = make([]*node.Node, len(configs))
+// run starts nodes at the same time, because a migration waits for all voters.
+func (c *cluster) run(configs ...node.Config) {
+	started := make([]*node.Node, len(configs))
 	group, ctx := errgroup.WithContext(c.Ctx)
 	for i, cfg := range configs {
 		group.Go(func() (err error) {
-			if c.nodes[i], err = node.Start(ctx, cfg); err != nil {
-				return fmt.Errorf("starting node %d: %w", i+1, err)
+			if started[i], err = node.Start(ctx, cfg); err != nil {
+				return fmt.Errorf("starting %s: %w", cfg.Dir, err)
 			}
 			c.t.Cleanup(func() {
-				if err := c.nodes[i].Close(); err != nil {
-					c.t.Errorf("stopping node %d: %v", i+1, err)
+				if err := started[i].Close(); err != nil {
+					c.t.Errorf("stopping %s: %v", cfg.Dir, err)
 				}
 			})
 			return nil
 		})
 	}
 	c.must(group.Wait())
+	for _, n := range started {
+		c.nodes, c.URLs = append(c.nodes, n), append(c.URLs, n.URL())
+		at := slices.IndexFunc(c.Nodes, func(stored releases.Node) bool { return stored.ID == n.ID() })
+		c.apis[c.Nodes[at].HTTP] = strings.TrimPrefix(n.URL(), "http://")
+	}
+	c.Reconnect()
 }
 
 // agree waits until all nodes are ready and have the same attested log.

@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/gate/transport"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
@@ -49,14 +50,22 @@ func (c *cluster) retryCalls() {
 	}
 
 	audit := c.read(releases.AuditFile)
+	approved, waiting := c.Calls["approved"], c.Calls["waiting"]
 	c.withGate(func(g *runningGate) {
-		g.expect(c.Calls["approved"], "resumed", "", 1)
-		g.expect(c.Calls["waiting"], "resumed", "approved", 1)
-		g.expect(c.Calls["waiting"], "proposed", "rejected", 0)
-		g.expect(consumed, "proposed", "rejected", 0)
+		if c.genesis.FSMVersion() >= feature.ApprovalRecords {
+			g.expect(approved, "resumed", nil, 1)
+			g.expect(waiting, "resumed", g.resolve("approved"), 1)
+		} else { // the cluster has no record of who approves these calls, so each is refused and must be asked again
+			g.expect(approved, "resumed", nil, 0)
+			approved.Subject = g.expect(approved, "proposed", g.voteYes, 1)
+			g.expect(waiting, "resumed", g.resolve("approved"), 0)
+			waiting.Subject = g.expect(waiting, "proposed", g.resolve("approved"), 1)
+		}
+		g.expect(waiting, "proposed", g.resolve("rejected"), 0)
+		g.expect(consumed, "proposed", g.resolve("rejected"), 0)
 		if c.Standing != "" {
 			arguments := json.RawMessage(`{"name": "thursday.daily", "text": "feed the cat"}`)
-			g.expect(releases.Call{Tool: consumed.Tool, Arguments: arguments, Subject: c.Standing}, "covered", "", 1)
+			g.expect(releases.Call{Tool: consumed.Tool, Arguments: arguments, Subject: c.Standing}, "covered", nil, 1)
 		}
 	})
 	after := c.read(releases.AuditFile)
@@ -69,7 +78,7 @@ func (c *cluster) retryCalls() {
 			proven = append(proven, c.check([]byte(session.Field(line, "decision", "proof")), "").Record.Subject)
 		}
 	}
-	want := []string{consumed.Subject, c.Calls["approved"].Subject, c.Calls["waiting"].Subject}
+	want := []string{consumed.Subject, approved.Subject, waiting.Subject}
 	if c.Standing != "" {
 		c.awaitField("2", "ada", "gate.standing", object{}, "standing", 0, "uses")
 		revoked := session.Field(c.event(map[string]string{"type": "gate.revoked"}), "subject")
@@ -83,32 +92,37 @@ func (c *cluster) retryCalls() {
 // runningGate is a gate between an MCP client and a server that counts its calls.
 type runningGate struct {
 	*fixture
-	ctx    context.Context
-	caller *mcp.ClientSession
-	kim    *client.Client
-	runs   atomic.Int32
+	ctx     context.Context
+	caller  *mcp.ClientSession
+	clients map[string]*client.Client // of the gate and the approvers
+	runs    atomic.Int32
 }
 
 // withGate runs a gate in a synctest bubble whose time is that of the cluster. A gate dates
 // its actions by the system's clock, and the cluster refuses actions from its future.
 func (c *cluster) withGate(use func(*runningGate)) {
 	now := c.Now()
-	dialGate, dialKim := c.dialFromBubble("gate"), c.dialFromBubble("kim")
+	dial := map[string]func(*fixture) *client.Client{}
+	for _, who := range []string{"gate", "kim", "ada", "ben"} {
+		dial[who] = c.dialFromBubble(who)
+	}
 	synctest.Test(c.t, func(t *testing.T) {
 		time.Sleep(time.Until(now))
 		var serving sync.WaitGroup
 		defer serving.Wait()
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		g := &runningGate{fixture: &fixture{t: t, dir: c.dir}, ctx: ctx}
-		g.kim = dialKim(g.fixture)
+		g := &runningGate{fixture: &fixture{t: t, dir: c.dir}, ctx: ctx, clients: map[string]*client.Client{}}
+		for who := range dial {
+			g.clients[who] = dial[who](g.fixture)
+		}
 
 		rules, err := policy.Parse(g.read(releases.PolicyFile))
 		g.must(err)
 		audit, err := gate.OpenAudit(g.path(releases.AuditFile))
 		g.must(err)
 		t.Cleanup(func() { audit.Close() })
-		proxy, err := gate.New(gate.Config{Policy: rules, Client: dialGate(g.fixture), Audit: audit})
+		proxy, err := gate.New(gate.Config{Policy: rules, Client: g.clients["gate"], Audit: audit})
 		g.must(err)
 
 		server := mcp.NewServer(&mcp.Implementation{Name: "notes"}, nil)
@@ -133,9 +147,9 @@ type note struct {
 }
 
 // expect makes a call. It checks that the call has "resumed" its stored decision, is "covered"
-// by it, or has "proposed" another. It has kim resolve that unless outcome is empty, and counts the
-// tool's runs.
-func (g *runningGate) expect(call releases.Call, step, outcome string, runs int32) {
+// by it, or has "proposed" another. It has the approvers decide unless decide is nil, counts the
+// tool's runs, and returns the decision's subject.
+func (g *runningGate) expect(call releases.Call, step string, decide func(subject string), runs int32) string {
 	g.t.Helper()
 	g.runs.Store(0)
 	audited := len(g.read(releases.AuditFile))
@@ -149,16 +163,32 @@ func (g *runningGate) expect(call releases.Call, step, outcome string, runs int3
 	if session.Field(line, "step") != step || (subject == call.Subject) != (step != "proposed") {
 		g.t.Fatalf("the call %s, stored as %s, is audited as %s, want the step %s", call.Arguments, call.Subject, line, step)
 	}
-	if outcome != "" {
+	if decide != nil {
 		if g.runs.Load() > 0 {
-			g.t.Errorf("the call %s has run before kim has decided", call.Arguments)
+			g.t.Errorf("the call %s has run before it is decided", call.Arguments)
 		}
-		_, err := g.kim.Do(g.ctx, "acp.resolve", object{"proposal_id": subject, "outcome": outcome})
-		g.must(err)
+		decide(subject)
 	}
 	g.must(<-ended)
 	if got := g.runs.Load(); got != runs {
 		g.t.Errorf("the call %s has run %d times, want %d:\n%s", call.Arguments, got, runs, g.read(releases.AuditFile)[audited:])
+	}
+	return subject
+}
+
+// resolve returns what has kim end a proposal.
+func (g *runningGate) resolve(outcome string) func(subject string) {
+	return func(subject string) {
+		_, err := g.clients["kim"].Do(g.ctx, "acp.resolve", object{"proposal_id": subject, "outcome": outcome})
+		g.must(err)
+	}
+}
+
+// voteYes has ada and ben approve a round.
+func (g *runningGate) voteYes(subject string) {
+	for _, who := range []string{"ada", "ben"} {
+		_, err := g.clients[who].Do(g.ctx, "agora.vote", object{"roundId": subject, "choice": "yes"})
+		g.must(err)
 	}
 }
 

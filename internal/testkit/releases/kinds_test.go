@@ -39,7 +39,7 @@ func kindsAt(machine *fsm.FSM, version uint64) (kinds []string) {
 			kinds = append(kinds, kind.Name)
 		}
 	}
-	if version <= servedVersion { // later releases refuse the names of the first one at their API
+	if version <= 5 { // releases after 0.6.0 refuse the names of the first one at their API
 		return append(kinds, "cluster.invite", "cluster.approve", "cluster.remove")
 	}
 	// Only a cluster that was founded at version 3 or earlier restates its voters, and later releases found none.

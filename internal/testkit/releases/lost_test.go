@@ -1,3 +1,5 @@
+//go:build e2e
+
 package releases_test
 
 import (
@@ -17,7 +19,7 @@ func TestTodaysNodesContinueTheRecoveredClusterOfEveryRelease(t *testing.T) {
 	forEachRelease(t, releases.Recovered, func(f *fixture) {
 		f.wantRecoveryNotAccepted()
 		c := f.start()
-		c.agree()
+		c.awaitService()
 		c.compareQueries()
 		c.compareEvents()
 		c.repeatActions()

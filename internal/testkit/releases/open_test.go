@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
@@ -20,14 +21,14 @@ import (
 func TestTodaysNodesContinueTheClustersOfEveryRelease(t *testing.T) {
 	t.Parallel()
 	forEachFixture(t, func(f *fixture) {
+		f.onlyInE2EIfLarge()
 		// Every cluster holds a grant, calls and a room. The one that was killed is the hardest case.
 		inFull := f.name == releases.FourKilled && f.Room != nil
 		if inFull {
 			f.postponeGrant()
 		}
 		c := f.start()
-		c.awaitVersion(max(f.genesis.FSMVersion(), migratedVersion))
-		c.agree()
+		c.awaitService()
 
 		c.compareQueries()
 		c.compareEvents()
@@ -35,7 +36,7 @@ func TestTodaysNodesContinueTheClustersOfEveryRelease(t *testing.T) {
 		c.useHostedToken()
 		c.exportAgain()
 
-		if f.name != releases.One { // which shows that a cluster can stay at its version
+		if f.name != releases.One { // which shows that a cluster needs no upgrade by an operator
 			c.upgrade()
 		}
 		if inFull {
@@ -55,11 +56,39 @@ func TestTodaysNodesContinueTheClustersOfEveryRelease(t *testing.T) {
 	})
 }
 
-// migratedVersion is the state-machine version that a cluster at version 1 takes by itself.
-const migratedVersion = 2
+// awaitService waits until the nodes serve. A cluster below the oldest served version must have switched itself to
+// exactly that one, and any other must have kept its version.
+func (c *cluster) awaitService() {
+	c.agree()
+	want := fmt.Sprint(max(c.genesis.FSMVersion(), feature.OldestServed))
+	if got := session.Field(c.Read("operator", "membership.members", object{}), "fsm_version"); got != want {
+		c.t.Fatalf("the cluster serves at state-machine version %s, want %s", got, want)
+	}
+	if c.restates() {
+		c.awaitField(fmt.Sprint(restatedEpoch), "operator", "membership.members", object{}, "epoch")
+		c.agree()
+	}
+}
 
-// servedVersion is the lowest state-machine version at which a cluster serves clients.
-const servedVersion = 5
+// restates reports whether the switch finds a voter that one operator has invited for the other, and that the other
+// has never confirmed. From version 4 on it counts as its inviter's, which the voters state in a new epoch.
+func (f *fixture) restates() bool {
+	return f.name == releases.FourClean && f.genesis.FSMVersion() < feature.ConfirmedNodes
+}
+
+// restatedEpoch follows the genesis and the two epochs that added a voter.
+const restatedEpoch = 4
+
+// restate changes a recorded result of membership.members as that epoch does.
+func (f *fixture) restate(result object) {
+	result["epoch"] = restatedEpoch
+	for _, member := range objectsIn(result["members"]) {
+		delete(member, "attest_key") // each epoch has new ones
+		if member["node"] == f.Nodes[3].ID {
+			member["operator"], member["unconfirmed_for"] = "operator", "second"
+		}
+	}
+}
 
 func (c *cluster) awaitVersion(version uint64) {
 	c.awaitField(fmt.Sprint(version), "operator", "membership.members", object{}, "fsm_version")
@@ -86,6 +115,9 @@ func (c *cluster) upgrade() {
 func (c *cluster) compareQueries() {
 	for i, q := range c.Queries {
 		q = c.current(q)
+		if q.Method == "membership.members" && c.restates() {
+			q.Result = c.edited(q.Result, c.restate)
+		}
 		var got json.RawMessage
 		err := c.ClientAt(q.As, c.URLs[i%len(c.URLs)]).Query(c.Ctx, q.Method, q.Params, &got)
 		what := fmt.Sprintf("%s %s as %s", q.Method, q.Params, q.As)
@@ -93,9 +125,21 @@ func (c *cluster) compareQueries() {
 		case (err == nil) != (q.Refusal == "") || client.CodeOf(err) != q.Refusal:
 			c.t.Errorf("%s: got the error %v, want the refusal %q", what, err, q.Refusal)
 		case err == nil:
+			if q.Method == "log.activity" && c.genesis.FSMVersion() < feature.OldestServed {
+				got = c.edited(got, c.dropSwitch)
+			}
 			c.compare(what, q.Method, got, q.Result)
 		}
 	}
+}
+
+// dropSwitch removes the newest item of a timeline, which must be the switch.
+func (c *cluster) dropSwitch(page object) {
+	items := objectsIn(page["items"])
+	if len(items) == 0 || items[0]["type"] != "membership.upgraded" || items[0]["subject"] != fmt.Sprint(feature.OldestServed) {
+		c.t.Fatalf("the timeline is %v, want the switch as its newest item", items)
+	}
+	page["items"] = page["items"].([]any)[1:]
 }
 
 func (c *cluster) compareEvents() {
@@ -121,6 +165,9 @@ func (c *cluster) repeatActions() {
 		action, err := sign.Decode(want.Action)
 		c.must(err)
 		got, err := ordered.Submit(c.Ctx, action)
+		if strings.HasPrefix(action.Kind, "cluster.") { // the API has no method for the first release's names
+			got, err = c.nodes[0].Submit(api.WithFinality(c.Ctx, api.Ordered), want.Action)
+		}
 		if action.Kind == "registry.enrol" { // its key has ended
 			if client.CodeOf(err) != "link_used" {
 				c.t.Errorf("%s %s again: got %v, want link_used", action.Kind, action.ID, err)

@@ -122,7 +122,7 @@ func (f *fixture) verifyProofs() {
 		want := f.event(map[string]string{"index": subject})
 		f.compare(name, "proof", checked.Record.Data, []byte(session.Field(want, "data")))
 	}
-	if f.genesis.FSMVersion() >= servedVersion { // earlier releases wrote no trust files
+	if f.genesis.FSMVersion() >= 5 { // releases before 0.6.0 wrote no trust files
 		f.verifyUnderTrustFile()
 	}
 }

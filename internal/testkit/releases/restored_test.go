@@ -29,7 +29,7 @@ func TestTodaysNodeContinuesTheRestoredClusterAndThePushSubscriptionOfEveryRelea
 		}
 		pushed := f.servePushes()
 		c := f.start()
-		c.agree()
+		c.awaitService()
 		c.compareQueries()
 		c.upgrade() // with the operator's last key
 		c.finishOpenDecisions()

@@ -23,7 +23,7 @@ func TestTodaysNodeContinuesTheArchiveAndTheErasuresOfEveryRelease(t *testing.T)
 	forEachRelease(t, releases.Archived, func(f *fixture) {
 		f.t.Cleanup(f.searchErasedTexts) // after the node has stopped
 		c := f.start()
-		c.agree()
+		c.awaitService()
 
 		c.compareQueries()
 		c.repeatActions()
@@ -83,18 +83,11 @@ func plainContent(path string) ([]byte, error) {
 	return file.Segment.Encode(), nil
 }
 
-// forgetCoalition archives and erases the Coalition that the release has dissolved, after version 2
-// has archived its leaves. Mia checks its stubs against the receipts that the release gave her.
+// forgetCoalition archives and erases the Coalition that the release has dissolved. Mia checks
+// its stubs against the receipts that the release gave her.
 func (c *cluster) forgetCoalition() {
 	id := c.Finished["coalition/dissolved"]
 	c.Do("operator", "membership.retain", object{"after_ms": 1000})
-	c.Await(func() error {
-		if session.Field(c.Read("operator", "retention.status", object{}), "segments") == "0" {
-			return errors.New("nothing is archived")
-		}
-		return nil
-	})
-	c.upgrade()
 	c.Await(func() error {
 		if bytes.Contains(c.Read("operator", "coalition.list", object{}), []byte(id)) {
 			return errors.New("the Coalition is not archived")

@@ -20,7 +20,7 @@ func TestTodaysNodeContinuesTheDomainsRequestsAndRoomOfEveryRelease(t *testing.T
 	forEachRelease(t, releases.Team, func(f *fixture) {
 		f.requirePasskey(f.read(releases.PasskeyProofFile))
 		c := f.start()
-		c.agree()
+		c.awaitService()
 		c.compareQueries()
 		c.compareEvents()
 		c.compareOverviews()

@@ -13,10 +13,15 @@ import (
 
 func TestAPinnedKeyFromBeforeRequestsIsNamedUntilItIsRotated(t *testing.T) {
 	var record registry.DomainRecord
-	const text = `{"domain":"shop","rule":{"groups":[{"need":1,"members":[{"id":"ada","origin":"pinned"}]}]}}`
+	const text = `{"domain":"shop","rule":{"groups":[{"need":1,"members":{"ada":"pinned"}}]}}`
 	if err := json.Unmarshal([]byte(text), &record); err != nil {
 		t.Fatal(err)
 	}
+	me, err := client.NewIdentity("ops")
+	if err != nil {
+		t.Fatal(err)
+	}
+	me.Cluster = strings.Repeat("a", 64)
 	for view, warns := range map[string]bool{
 		`{"operator":"ops","origin":"pinned","early_key":true}`:  true,
 		`{"operator":"ops","origin":"pinned"}`:                   false,
@@ -26,7 +31,7 @@ func TestAPinnedKeyFromBeforeRequestsIsNamedUntilItIsRotated(t *testing.T) {
 			_ = json.NewEncoder(w).Encode(map[string]json.RawMessage{"result": json.RawMessage(view)})
 		}))
 		t.Cleanup(node.Close)
-		c, err := client.New([]string{node.URL})
+		c, err := client.New([]string{node.URL}, client.As(me))
 		if err != nil {
 			t.Fatal(err)
 		}

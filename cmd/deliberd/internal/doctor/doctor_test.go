@@ -168,7 +168,9 @@ func TestLostPeersAreAProblemOnceTheQuorumIsGone(t *testing.T) {
 }
 
 func TestAPeerThatIsCutOffIsNamedWithTheReasonAndTheTime(t *testing.T) {
-	got := fmt.Sprint(checkStatus(api.Status{Ready: true, CutOff: []api.CutOff{{NodeID: "b", Reason: "an endless state", UntilMS: 60_000}}}))
+	st := api.Status{Ready: true, CutOff: []api.CutOff{{NodeID: "b", Reason: "an endless state", UntilMS: 60_000}}}
+	st.Problems = health.Reported(st)
+	got := fmt.Sprint(checkStatus(st))
 	if want := `node b exceeded its budget and is cut off until 1970-01-01T00:01:00Z: "an endless state"`; !strings.Contains(got, want) {
 		t.Errorf("got %s", got)
 	}

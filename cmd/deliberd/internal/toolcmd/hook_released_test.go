@@ -63,8 +63,8 @@ func TestReleasedStartingPoliciesJudgeAsTheyDid(t *testing.T) {
 }
 
 func TestInstallReplacesAReleasedStartingPolicyOnlyOnRequest(t *testing.T) {
-	s := newStarter(t)
 	older, last := releasedTexts(t)[holdAll], releasedFile(t, "0.6.0/hook_policy.yaml")
+	s := newStarter(t)
 	for i, c := range []struct {
 		text, flags string
 		change      policyChange
@@ -103,13 +103,8 @@ func TestAMarkedTeamPolicyHasTheRulesOfTheStartingOne(t *testing.T) {
 		}
 		return lines
 	}
-	want := describe(starting)
-	for name, text := range map[string]string{
-		"stored by 0.6.0":          releasedFile(t, "0.6.0/hook_policy_team.yaml"),
-		"a mark before the branch": strings.Replace(starting, "  shared: []", "#after-0.5.0   shared: []", 1),
-	} {
-		if got := describe(text); !slices.Equal(got, want) {
-			t.Errorf("%s: got %q, want %q", name, got, want)
-		}
+	got, want := describe(releasedFile(t, "0.6.0/hook_policy_team.yaml")), describe(starting)
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -86,7 +86,7 @@ func TestPeopleTakeSwapAndGiveUpJobsAndTalkChangesNothing(t *testing.T) {
 	tom.wants(0, "take")
 	tom.wants(1, "refuse")
 	mia.wants(2, "take")
-	mia.can("s1", "s2") // as a program does that expects suggested slots
+	mia.can("s1")
 	tom.can("s1")
 	plan, seats := tom.offered(room.Plan{})
 	if seats != "p2p1p1" || len(plan.Parts) != 2 || plan.Minutes != 0 {

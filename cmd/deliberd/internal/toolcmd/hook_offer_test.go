@@ -30,7 +30,7 @@ func (s starter) line(command string) agentcall.Call {
 
 // newStarterByWords has a policy without `git`, under which every push has an offer.
 func newStarterByWords(t *testing.T) starter {
-	text := releasedFile(t, "hook_policy.yaml")
+	text := releasedFile(t, "0.5.0/hook_policy.yaml")
 	s := newStarter(t)
 	s.write("gate/policies/hook.yaml", text)
 	return s

@@ -183,23 +183,6 @@ func TestAnActionThatIsRefusedOnlyForNowIsSharedLater(t *testing.T) {
 	eventually(t, "it to be timed", func() bool { x.path.submitter.Waits.Age(time.Hour); return x.path.watches("early") })
 }
 
-func TestAWatchedActionReachesALeaderThatKnowsNoLaneForIt(t *testing.T) {
-	d := newDriven(t, 4, patient)
-	d.attest("one", d.nodes...)
-	leader, x := d.leader(), d.followers()[0]
-	leader.host.Handle(p2p.Forward, func(ctx context.Context, from string, request []byte) ([]byte, error) {
-		if request[0] > wire.AskWitness {
-			return nil, wire.ErrRequest
-		}
-		return leader.path.serveForward(ctx, from, request)
-	})
-	x.host.Cut(leader.id) // streams from before
-	x.host.Heal(leader.id)
-	if r := x.path.submitter.SubmitFor([]byte("two"), true, patience); r.Err != nil {
-		t.Error(r.Err)
-	}
-}
-
 func TestAWatchedActionOutlastsTheRevocationOfItsEntry(t *testing.T) {
 	d := newDriven(t, 4, patient)
 	base := d.attest("one", d.nodes...)

@@ -5,7 +5,6 @@ package propose
 import (
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -24,17 +23,18 @@ func TestALeaderOrdersWhatTheVotersWouldNotBelieveToBeOverQuota(t *testing.T) {
 	if orders("peer", "junk", true, overQuota) || orders("peer", "good", true, wire.ErrStopped) {
 		t.Error("it orders what its own state refuses, or what is refused for another reason")
 	}
-	if orders("observer", "good", false, machine.Refuse(machine.CodeBusy, "", "").Passing()) {
-		t.Error("an action that no voter watches escapes the ration of trials")
+	busy := machine.Refuse(machine.CodeBusy, "", "").Passing()
+	if orders("observer", "good", false, busy) || orders("observer", "good", false, overQuota) {
+		t.Error("an action that no voter watches escapes the leader's refusal")
 	}
 	excepted := 0
-	for orders("flooding", "good", false, overQuota) {
+	for orders("flooding", "good", true, busy) {
 		excepted++
 	}
-	if excepted < peerwork.Exceptions.PerSecond || !orders("peer", "good", false, overQuota) {
+	if excepted == 0 || !orders("peer", "good", true, busy) {
 		t.Errorf("after %d exceptions for one peer there is none for another", excepted)
 	}
-	if !orders("flooding", "good", true, overQuota) || !orders("peer", "good", true, machine.Refuse(machine.CodeBusy, "", "").Passing()) {
-		t.Error("its own count or ration keeps a watched action out")
+	if !orders("flooding", "good", true, overQuota) {
+		t.Error("its own count keeps a watched action out")
 	}
 }

@@ -14,7 +14,7 @@ try {
   go("build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w -buildid=", "-o", join(dir, "verifier.wasm"), "./node/internal/console/verifier");
   writeFileSync(join(root, "node/internal/console/dist/verifier.wasm.gz"), gzipSync(readFileSync(join(dir, "verifier.wasm")), { level: 9 }));
   writeFileSync(join(root, "web/src/proof/wasm_exec.js"), readFileSync(join(go("env", "GOROOT"), "lib/wasm/wasm_exec.js")));
-  console.log("The verifier is rebuilt. Commit it at most once for an issue, as the last step: each copy adds 5 MiB to every clone.");
+  console.log("The verifier is rebuilt. Commit it once, as the last step of your change: each copy adds 5 MiB to every clone.");
 } finally {
   rmSync(dir, { recursive: true });
 }

@@ -22,11 +22,6 @@ test("a vote needs approvals by default, and waits while it can still get them",
   await cluster.act("cyd", "agora.vote", { roundId, choice: "yes" });
   await expect(standing(page)).toHaveText("Approved by ada and cyd.");
   await expect(verified(page)).toBeVisible();
-
-  await forge<{ fsm_version: number }>(page, "membership.members", (members) => (members.fsm_version = 2));
-  await page.goto("/#/decisions/new");
-  await expect(page.getByLabel("Votes needed")).toBeVisible();
-  expect(await visible(page)).not.toMatch(/approvals/i);
 });
 
 test("a tool call is shown in plain words, with its hidden arguments and what became of it", async ({ cluster, signIn }) => {

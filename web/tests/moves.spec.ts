@@ -110,25 +110,3 @@ test("a reviewer sees what a weight is made of and passes the review on, and an 
   await press(page, "Stop for everybody");
   await expect(standing(page)).toHaveText("The work on this document was stopped.");
 });
-
-test("a request can be answered at a node that has no query for the moves", async ({ cluster, signIn }) => {
-  const page = await signIn("kim");
-  await page.route("**/rpc", (route) =>
-    route.fallback({ postData: route.request().postData()?.replace('"agora.moves"', '"agora.unknown"') }));
-  await propose(cluster, toolCall("deploy", {}), ["kim"], needing(1));
-  await press(page, "Approve");
-  await expect(standing(page)).toHaveText("Approved by kim.");
-});
-
-test("a person who has answered can still argue at a node that has no query for the moves", async ({ cluster, signIn }) => {
-  const round = await open(cluster, "Which database?", ["ada", "ben", "kim"]);
-  await argue(cluster, "ada", "position", { round, answer: "DynamoDB" });
-  await argue(cluster, "kim", "position", { round, answer: "Postgres" });
-  const page = await signIn("kim");
-  await page.route("**/rpc", (route) =>
-    route.fallback({ postData: route.request().postData()?.replace(/deliberatic\.(moves|preview)/, "deliberatic.unknown") }));
-  await page.goto(`/#/decisions/deliberatic/${round}`);
-  await expect(button(page, "Challenge")).toBeEnabled();
-  await press(page, "Withdraw", "Withdraw it");
-  await expect(standing(page)).toContainText("“DynamoDB” is the only answer");
-});

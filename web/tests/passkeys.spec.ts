@@ -76,16 +76,6 @@ for (const [sort, algorithm, format] of [["p256", es256, 1], ["eddsa", edDsa, 2]
   });
 }
 
-test("at version 4, a device that has only rsa makes no passkey, and the page says why", async ({ signIn }) => {
-  const page = await signIn("kim");
-  await forge<{ fsm_version: number }>(page, "membership.members", (roster) => (roster.fsm_version = 4));
-  await page.goto("/#/devices");
-  await limitTo(page, rs256);
-  await page.getByLabel("Name of a new passkey").fill("Laptop");
-  await button(page, "Add a passkey").click();
-  await expect(page.getByRole("alert")).toContainText("upgraded to version 5");
-});
-
 test("a damaged attestation gives a key or a SyntaxError", () => {
   const x = "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"; // RFC 8032
   const whole = Buffer.from(`a16861757468446174615862${"00".repeat(53)}0001ffa4010103272006215820${x}`, "hex");

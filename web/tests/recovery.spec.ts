@@ -153,21 +153,17 @@ test("a recovery code works after a restore, and one that was replaced does not"
   await page.close();
 });
 
-test("without recovery codes, the reminder offers a second device, which ends it", async ({ cluster, page, browser }) => {
-  await forge<{ fsm_version: number }>(page, "membership.members", (roster) => (roster.fsm_version = 3));
+test("a second device ends the reminder", async ({ cluster, page, browser }) => {
   await signInWith(page, await cluster.cli("console", "--person", "kim"));
-  await page.getByRole("link", { name: "Add a second device" }).click();
-  await expect(page.getByText("has no recovery codes")).toBeVisible();
+  await page.goto("/#/devices");
   await button(page, "Add a device").click();
   const link = await page.getByRole("textbox", { name: "Sign-in link" }).inputValue();
-  await expect(button(page, "Add a passkey")).toBeHidden();
   await page.getByRole("link", { name: "Inbox" }).click();
   await expect(reminder(page)).toBeVisible();
   const second = await browser.newPage();
   await signInWith(second, link);
   await expect(reminder(page)).toBeHidden();
   await second.close();
-  await page.unrouteAll({ behavior: "ignoreErrors" });
 });
 
 test("a device that expires says when, gets no recovery code, and says so afterwards", async ({ cluster, page }) => {

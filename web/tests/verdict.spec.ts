@@ -31,13 +31,6 @@ test("a close verdict says what decided it, as the command line does", async ({ 
   const { verdict } = await cluster.query<RoundView>("deliberatic.get", { round });
   await expect(page.getByText("Evidence root")).toContainText(verdict?.evidence_root ?? "no root");
   await inspect(page, "verdict");
-
-  await test.step("a node of an earlier release has no summary", async () => {
-    await forge<Explanation>(page, "deliberatic.explain", (explained) => delete explained.summary);
-    await page.reload();
-    await expect(verified(page)).toBeVisible();
-    await expect(why).toBeHidden();
-  });
 });
 
 test("a reviewer's choice has its reason, and none of the leader's figures", async ({ cluster, signIn }) => {

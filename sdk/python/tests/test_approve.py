@@ -399,7 +399,7 @@ def test_an_authentic_approval_must_be_of_this_call_by_these_approvers(cluster):
     decision = client.approve("pay", {"cents": 7}, **BOTH)
     end = client.prove(decision.proof["leaf"]["index"])
     with pytest.raises(ProofError, match="other_call"):
-        finish(explain(client._blocking, end, "0" * 64, 0))
+        finish(explain(client._blocking, end, "0" * 64))
     others = Question(client._blocking, Described("pay", {"cents": 7}), {"approvers": ["kim", "ada"]})
     with pytest.raises(ProofError, match="too_few_approvals"):
         Attempt(others)._judge(Ending(decision.call, end, "approved", []))

@@ -51,7 +51,7 @@ def test_a_refusal_is_final_with_its_proof(cluster, proxy):
         return error.code, error.outcome_unknown
 
     earlier = []
-    assert vote(lambda data: earlier.append(data.pop("proof"))) == ("not_found", False)  # as from an older node
+    assert vote(lambda data: earlier.append(data.pop("proof"))) == ("not_found", False)  # the client asks for it
     assert vote(lambda data: data.update(code="id_too_old", details={"forged": True})) == ("not_found", False)
     assert vote(lambda data: data.update(proof=earlier[0])) == ("unproven", True)
     typo = failure(Client().agora.vote, roundId="program/none", choice="perhaps")

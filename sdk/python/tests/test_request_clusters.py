@@ -1,18 +1,16 @@
-"""Requests in clusters that `deliberd dev` cannot start: a restored one, and one at an earlier version."""
+"""Requests in a restored cluster, which `deliberd dev` cannot start."""
 
+import random
+import socket
 import subprocess
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
 import pytest
-from founded import reserved_port
 
 from deliberd import Client, NotApprovedError, PendingError, RefusedError
-from deliberd._approval import obtain
-from deliberd._arguments import Described
-from deliberd._transport import finish
 from deliberd.testing import Cluster
 
 KIM: Any = {"approvers": ["kim"]}
@@ -20,6 +18,24 @@ KIM: Any = {"approvers": ["kim"]}
 
 def run(*arguments: str) -> str:
     return subprocess.check_output(["deliberd", *arguments], text=True)
+
+
+@contextmanager
+def reserved_port() -> Iterator[int]:
+    """A TCP port below those that the system assigns.
+
+    The UDP port of the same number reserves it against other tests while no node listens.
+    """
+    for port in random.SystemRandom().sample(range(20_000, 30_000), 1000):
+        with socket.socket(type=socket.SOCK_DGRAM) as reservation:
+            try:
+                reservation.bind(("127.0.0.1", port))
+                socket.create_server(("127.0.0.1", port)).close()
+            except OSError:
+                continue
+            yield port
+            return
+    raise RuntimeError("no free port")
 
 
 @pytest.fixture
@@ -79,41 +95,3 @@ def test_a_restore_voids_every_request_that_could_have_run_since(
     assert again.earlier == [{"subject": handles["open"].subject, "status": "unknown", "result": "unknown", "restored": True}]
     Client(client.nodes, identities["kim"]).agora.vote(roundId=again.subject, choice="yes")
     assert again.run(lambda _: "ran") == "ran"
-
-
-def test_below_version_4_a_call_id_holds_its_decision_and_an_id_is_refused(
-    addresses: tuple[str, str], serve: Callable[[], None], tmp_path: Path
-) -> None:
-    run("agent", "new", "ops")
-    (tmp_path / "founder.json").write_text(run("genesis", "founder", "--as", "ops", "--listen", addresses[1]))
-    run("genesis", "new", "founder.json", "--name", "Old", "--out", "old.json", "--nonce", "fsm-version-3_" + "A" * 22)
-    run("genesis", "sign", "old.json", "--as", "ops")
-    run("init", "--genesis", "old.json", "--as", "ops", "--http", addresses[0])
-    serve()
-    for name in "program", "kim":
-        run("agent", "new", name)
-        run("agent", "register", name, "--as", "ops")
-    client, kim = (Client(f"http://{addresses[0]}", tmp_path / "keys" / f"{name}.json") for name in ("program", "kim"))
-
-    with pytest.raises(RefusedError, match="needs state-machine version 4"):
-        client.request("pay", {}, id="strict", **KIM)
-    with pytest.raises(PendingError) as pending:
-        client.approve("pay", {}, call_id="1", wait=0, standing=True, **KIM)
-    kim.agora.vote(roundId=pending.value.details["subject"], choice="yes")
-    decision = client.approve("pay", {}, call_id="1", standing=True, **KIM)
-    assert decision and decision.subject == pending.value.details["subject"]
-    client.report(decision, "ran")
-    assert client.gate.get(gate="program", subject=decision.subject)["result"] == "ran"
-
-    def look(call_id: str, consume: bool = False) -> Any:
-        call, rule = Described("mail", {}), KIM | {"standing": True}
-        return finish(obtain(client._blocking, call, rule, id=call_id, lenient=True, wait=0, consume=consume))
-
-    with pytest.raises(PendingError) as pending:  # a pausing adapter's first look offers a standing approval
-        look("2")
-    subject = pending.value.details["subject"]
-    (offer,) = kim.gate.standing(gate="program", subject=subject)
-    kim.gate.allow(gate="program", subject=subject, scopes=offer["scopes"], for_ms=600_000)
-    kim.agora.vote(roundId=subject, choice="yes")
-    seen, used, repeated = look("3"), look("3", consume=True), look("3", consume=True)
-    assert seen.outcome == "standing" and seen.id == used.id != repeated.id

@@ -99,18 +99,6 @@ def test_events_of_one_time_are_told_apart_without_the_stream(shared: Cluster, p
     assert (read.status, read.result, read.arguments) == ("standing", "ran", {"n": 1})
 
 
-def test_the_stream_of_a_node_that_cannot_choose_among_events_is_searched(shared: Cluster, proxy: Proxy) -> None:
-    handles = covered(shared, "old node", 2)
-    first = shared.client().gate.request(id=handles[0].id)["decided_ms"]
-
-    def old(method: str, params: Any, forward: Forward) -> Any:
-        if "skip" in params:
-            return forward(params=params | {"unknown": 1})
-        return forward(params=params | {"since_ms": first}) if params.get("type") == "gate.used" else forward()
-
-    assert program(shared, proxy(shared.nodes[0], old, lambda lines: lines)).get_request(handles[1].id).decision
-
-
 @pytest.mark.parametrize("way", ["repeats", "is huge", "drips", "is stale"])
 def test_a_false_list_costs_a_bounded_number_of_queries(
     shared: Cluster, proxy: Proxy, monkeypatch: pytest.MonkeyPatch, way: str

@@ -218,25 +218,18 @@ def test_a_node_that_replays_a_start_or_drops_a_result_gets_no_second_run(
         second.run(lambda _: pytest.fail("the call has run"))
 
 
-def test_a_node_cannot_make_a_call_id_forget_its_past_by_denying_requests(
-    shared: Cluster, proxy: Proxy, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_node_cannot_make_a_call_id_forget_its_past_by_denying_requests(shared: Cluster, proxy: Proxy) -> None:
     def deny(method: str, params: Any, forward: Forward) -> Any:
-        if method == "membership.members":
-            return {"result": {"fsm_version": 3}}
-        old = {"error": {"code": -32000, "message": "no such query", "data": {"code": "unknown_kind"}}}
-        return old if method == "gate.request" else forward()
+        denial = {"error": {"code": -32000, "message": "no such query", "data": {"code": "unknown_kind"}}}
+        return denial if method == "gate.request" else forward()
 
     client = program(shared, proxy(shared.nodes[0], deny))
     with pytest.raises(RefusedError, match="no such query"):
         client.approve("pay", {}, call_id="denied", **KIM)
-    monkeypatch.setattr(client._blocking.state.verifier, "first_version", 3)  # as in a cluster that has been upgraded
-    with pytest.raises(RefusedError, match="downgraded"):
-        client.approve("pay", {}, call_id="denied", standing=True, **KIM)
 
 
 JSON = st.none() | st.booleans() | st.integers() | st.sampled_from(["", "ran", "approved", 0.5, [], [1], {}, {"keys": True}])
-VALID: dict[str, Any] = {"id": "a", "key": "k", "subject": "s", "call_sha256": "c", "terms_sha256": "t", "status": "pending", "since": 0}
+VALID: dict[str, Any] = {"id": "a", "key": "k", "subject": "s", "call_sha256": "c", "terms_sha256": "t", "status": "pending"}
 
 
 @given(st.dictionaries(st.sampled_from(sorted(Fields.__dataclass_fields__)), JSON, max_size=2).map(VALID.__or__) | JSON)

@@ -1,8 +1,7 @@
 // The request of a model's call. Its id names the call's place in a conversation, so it outlasts a change of the call.
 import { obtain, report } from "./approval.js";
 import { ownArguments, type Described } from "./arguments.js";
-import { clusterOf, type Caller } from "./caller.js";
-import { predates, since } from "./cluster-version.js";
+import type { Caller } from "./caller.js";
 import { canonical } from "./canonical.js";
 import { notApproved, wasStarted, type Decision } from "./decision.js";
 import { RefusedError } from "./errors.js";
@@ -46,14 +45,13 @@ export class CallRequest {
     await report(this.caller.session, refusalOf(earlier), "not_run");
   }
 
-  /** Undefined if there is none, as in a cluster that is too old for requests. */
+  /** Undefined if there is none. */
   async #find(): Promise<Tracked | undefined> {
     try {
       // The cluster does not keep the approvers' keys. Nothing is started from this view, so any rule will do.
       return await Tracked.get(this.caller, this.id, { domain: "any" });
     } catch (error) {
       if (error instanceof RefusedError && error.code === "not_found") return undefined;
-      if (await predates(clusterOf(this.caller), since.requests, error)) return undefined;
       throw error;
     }
   }

@@ -1,6 +1,5 @@
 // Obtains the decision on a call, for `approve`, `guard` and the adapter. See docs/reference/sdk-requests.md.
 import { binding, type Described } from "./arguments.js";
-import { NoRequestsError } from "./ask.js";
 import { Caller } from "./caller.js";
 import { hashOf } from "./canonical.js";
 import { checkResult, type Decision, type Result } from "./decision.js";
@@ -27,11 +26,11 @@ export interface AttemptOptions {
 export type ApproveOptions = Rule & AttemptOptions;
 
 export interface ObtainOptions extends Omit<AttemptOptions, "callId"> {
-  /** For an id from `lenientId`: the call is asked again if its rule has changed, and works in an older cluster. */
+  /** For an id from `lenientId`: the call is asked again if its rule has changed. */
   lenient?: boolean;
   /** A used id asks again after the rule's timeout. An adapter never sets this, because frameworks replay old calls. */
   renew?: boolean;
-  /** With false, nothing is started, and the decision permits nothing. */
+  /** For a call with an id. With false, nothing is started, and the decision permits nothing. */
   consume?: boolean;
 }
 
@@ -60,8 +59,8 @@ export async function obtain(
   const { id, lenient = false, renew = false, consume = true } = options;
   const [caller, waitMs] = [new Caller(session, options.signal), milliseconds("waitMs", options.waitMs ?? Infinity)];
   const question = await Question.create(session, described, rule);
-  let request = id === undefined ? undefined : await open(caller, question, id, lenient);
-  if (!request) return (await Attempt.create(caller, question, id)).decide(waitMs, consume);
+  if (id === undefined) return (await Attempt.create(caller, question)).decide(waitMs);
+  let request = await Tracked.open(caller, question, id);
   if (renew && hasExpired(request, question.terms.timeoutMs)) request = await request.askAgain(caller, question);
   let decision = await request.wait(caller, waitMs, consume);
   if (lenient && isOutdated(request)) {
@@ -70,16 +69,6 @@ export async function obtain(
   }
   if (request.state.shortfall && !request.fields.result) throw request.state.shortfall;
   return consume ? request.start(caller) : decision;
-}
-
-/** Undefined if the call has to use a hold, because the cluster is too old for requests. */
-async function open(caller: Caller, question: Question, id: string, lenient: boolean): Promise<Tracked | undefined> {
-  try {
-    return await Tracked.open(caller, question, id);
-  } catch (error) {
-    if (lenient && error instanceof NoRequestsError) return undefined;
-    throw error;
-  }
 }
 
 /**

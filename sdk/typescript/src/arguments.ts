@@ -4,7 +4,7 @@ import { copy } from "./copy.js";
 import { InputError } from "./errors.js";
 import { stored } from "./facts.js";
 import { warnUnbound } from "./instances.js";
-import { shapeLike, withoutOutputs } from "./older-calls.js";
+import { withoutOutputs } from "./outputs.js";
 import { hide, markLarge, markSecrets } from "./secrets.js";
 import type { Settings } from "./settings.js";
 import { partsOf, sameShape, within, type Shape, type Unnamed } from "./shape.js";
@@ -49,8 +49,6 @@ export interface ReadOptions {
   outputs?: readonly string[];
   /** Whether the call outlasts the counters among those, so that a replay after a restart finds it. */
   lasting?: boolean;
-  /** How release 0.5.0 has shown such a receiver. The result only serves to find its requests. */
-  like?: unknown;
   context?: unknown;
   thread?: string | undefined;
 }
@@ -180,12 +178,11 @@ export class Snapshot {
 
 const naming = "give that object a describeAs method, or the client a converter";
 
-function readReceiver(reader: Reader, { self, receiver, outputs = [], lasting, like }: ReadOptions): Shape {
+function readReceiver(reader: Reader, { self, receiver, outputs = [], lasting }: ReadOptions): Shape {
   const owner = (receiver ?? self) as object;
   const counters = outputs.filter((name) => lasting && ["number", "bigint"].includes(typeof stored(owner, name)));
   if (receiver === undefined) return reader.receiver(self, counters);
   const shape = reader.named(receiver);
-  if (like !== undefined) return shapeLike(shape, outputs, like);
   // Code that has another reference to the receiver may read its outputs.
   return reader.shared.has(receiver) ? shape : withoutOutputs(shape, outputs, owner, counters);
 }

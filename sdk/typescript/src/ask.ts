@@ -1,7 +1,6 @@
 // Opens the request for a call that has an id, or finds the one that exists.
-import { clusterOf, ignoreRefusal, type Caller } from "./caller.js";
+import { ignoreRefusal, type Caller } from "./caller.js";
 import { canonical, hashOf } from "./canonical.js";
-import { predates, since } from "./cluster-version.js";
 import type { ToolCall } from "./decision.js";
 import { RefusedError } from "./errors.js";
 import { ulid } from "./keys.js";
@@ -12,22 +11,11 @@ import type { AgoraProposeResult, GateUseResult } from "./types.js";
 /** The field `request` of agora.propose and gate.use. */
 type Name = Pick<Fields, "id" | "key"> & Partial<Pick<Fields, "require">>;
 
-/** The cluster is too old for requests. */
-export class NoRequestsError extends RefusedError {}
-
 /** A repeat writes nothing. Throws RefusedError if the id is that of another call. */
 export async function findOrAsk(caller: Caller, question: Question, id: string): Promise<Proven> {
-  try {
-    const record = (await load(caller, id)) ?? (await ask(caller, question, id, []));
-    checkSameCall(question, record);
-    return record;
-  } catch (error) {
-    if (!(await predates(clusterOf(caller), since.requests, error))) throw error;
-    const message = "a request with an id needs state-machine version 4, and the cluster is below it";
-    throw Object.assign(new NoRequestsError("unknown_kind", message, "upgrade every node, or leave out the id"), {
-      cause: error,
-    });
-  }
+  const record = (await load(caller, id)) ?? (await ask(caller, question, id, []));
+  checkSameCall(question, record);
+  return record;
 }
 
 /** Returns the request that has the id afterwards, which another process may have opened first. */
@@ -51,9 +39,10 @@ export async function ask(caller: Caller, question: Question, id: string, earlie
 
 async function propose(caller: Caller, question: Question, call: ToolCall, request: Name): Promise<Proven> {
   const body = { ...question.terms, action: call, request };
-  const { result } = await question.propose(caller, () => caller.act<AgoraProposeResult>("agora.propose", body));
+  await question.checkRule(caller);
+  const { result } = await caller.act<AgoraProposeResult>("agora.propose", body);
   const hashes = { call_sha256: await hashOf(call), terms_sha256: question.termsSha256 };
-  const state = { subject: result.roundId, status: "pending", since: 0, earlier: call.arguments.$earlier };
+  const state = { subject: result.roundId, status: "pending", earlier: call.arguments.$earlier };
   return { fields: readFields({ ...request, ...hashes, ...state }), call };
 }
 

@@ -1,5 +1,4 @@
 // The cluster as one operation on a request uses it: under one signal, and with every write verified.
-import type { Cluster } from "./cluster-version.js";
 import { DeliberdError, reading, RefusedError } from "./errors.js";
 import { sleep } from "./http.js";
 import type { Action } from "./keys.js";
@@ -83,12 +82,4 @@ function absent(error: unknown): undefined {
 export function ignoreRefusal(error: unknown): undefined {
   if (error instanceof RefusedError) return undefined;
   throw error;
-}
-
-/** What finding the cluster's version needs of a caller. */
-export function clusterOf(caller: Caller): Cluster {
-  return {
-    firstVersion: async () => (await caller.session.verifier({ signal: caller.signal })).firstVersion,
-    canvass: (method, params, claim) => caller.canvass(method, params, claim),
-  };
 }

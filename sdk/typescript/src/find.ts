@@ -1,8 +1,6 @@
 // Proves one event among those of a subject, at a cost that no node can raise without bound.
 import { ignoreRefusal, type Caller } from "./caller.js";
-import { DeliberdError, reading, RefusedError } from "./errors.js";
-import { connect } from "./events.js";
-import { Limit } from "./http.js";
+import { DeliberdError, reading } from "./errors.js";
 import type { LogEvent, Verified } from "./proof.js";
 
 /** Milliseconds for which one node's events are searched. */
@@ -14,8 +12,6 @@ export interface Sought<D> {
   type: string;
   subject: string;
   stampMs: number;
-  /** An index of the log before the event. */
-  since: number;
   /** Whether this is the data of the event. */
   fits: (data: D) => boolean;
   callSha256?: string;
@@ -48,47 +44,16 @@ export async function find<D>(caller: Caller, sought: Sought<D>): Promise<Verifi
 }
 
 /** Goes through the events that have the timestamp. This also reaches archived ones. */
-async function choose<D>(caller: Caller, node: string, sought: Sought<D>): Promise<Verified | undefined> {
+async function choose<D>({ session, signal }: Caller, node: string, sought: Sought<D>): Promise<Verified | undefined> {
   const selector = { ...selectorOf(sought), ...(sought.callSha256 && { call_sha256: sought.callSha256 }) };
+  const verifier = await session.verifier({ signal });
   const deadline = performance.now() + searchTime;
   for (let skip = 0, last = -1; performance.now() < deadline; skip++) {
-    let found: Verified;
-    try {
-      found = await proveAt(caller, node, { ...selector, skip });
-    } catch (error) {
-      if (skip || !(error instanceof RefusedError) || error.code !== "malformed") throw error;
-      return search(caller, node, sought);
-    }
+    const found = await verifier.verify(await session.ask(node, "node.proof", { ...selector, skip }, 3000, signal));
     const { event } = found;
     if (await isIt(sought, event)) return found;
     if (!event || event.index <= last || event.stamp_ms !== sought.stampMs) break;
     last = event.index;
   }
   return undefined;
-}
-
-/** Nodes of release 0.4.0 cannot choose among events, so this reads their stream, which lacks the archived ones. */
-async function search<D>(caller: Caller, node: string, sought: Sought<D>): Promise<Verified | undefined> {
-  const { session, signal } = caller;
-  const firstIndex = async () => {
-    const limit = new Limit(searchTime, signal);
-    const params = { subject: sought.subject, since: String(sought.since) };
-    try {
-      for await (const { event } of connect(session, node, params, limit.signal)) {
-        if (await isIt(sought, event)) return event?.index;
-      }
-    } catch (error) {
-      throw limit.explain(node, error);
-    } finally {
-      limit.end();
-    }
-  };
-  const leaf = await session.searches.run(firstIndex, signal);
-  const found = leaf === undefined ? undefined : await proveAt(caller, node, { leaf });
-  return (await isIt(sought, found?.event)) ? found : undefined;
-}
-
-async function proveAt({ session, signal }: Caller, node: string, selector: object): Promise<Verified> {
-  const verifier = await session.verifier({ signal });
-  return verifier.verify(await session.ask(node, "node.proof", selector, 3000, signal));
 }

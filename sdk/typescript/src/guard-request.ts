@@ -1,22 +1,24 @@
 // Finds the request that a guarded call continues, or opens one. See docs/reference/sdk-calls.md.
 import { hasExpired, lenientId, obtain, type AttemptOptions } from "./approval.js";
 import { binding, type Described } from "./arguments.js";
-import { Caller, ignoreRefusal } from "./caller.js";
+import { Caller } from "./caller.js";
+import { canonical } from "./canonical.js";
 import { notApproved, type Decision } from "./decision.js";
 import { RefusedError } from "./errors.js";
 import { Attempt } from "./hold.js";
-import { isOlderForm, mayBeOlderForm, olderReceivers, textWithout } from "./older-calls.js";
 import { keyOf, Question, withoutHistory } from "./question.js";
-import { isUnused, readClaims } from "./record.js";
+import { isUnused } from "./record.js";
 import { Tracked } from "./request.js";
-import { termsOf, type Rule } from "./rule.js";
+import type { Rule } from "./rule.js";
 import type { Session } from "./session.js";
 
 /** A receiver can become wide while its call waits. That hides its id, and must not make it another call. */
 type Form = (wide?: boolean) => Promise<Described>;
 
-/** Describes the call as release 0.5.0 did, which has shown its receiver like this example. */
-type OlderForm = (example: unknown) => Promise<Described>;
+/** The text of a call without its function and its history. */
+function textOf(call: Described["arguments"]): string {
+  return canonical(Object.fromEntries(Object.entries(withoutHistory(call)).filter(([name]) => name !== "$function")));
+}
 
 /** In each method, the call is as `approve` would describe it, and `runs` identifies the function. */
 export class GuardRequest {
@@ -32,31 +34,15 @@ export class GuardRequest {
     this.server = rule.server ?? session.settings.id;
   }
 
-  /** A hold that names no function is continued too: `approve` or an earlier release has opened it. */
+  /** A hold that names no function is continued too: `approve` has opened it. */
   async withoutId(call: Described, runs: string): Promise<Decision> {
     const general = await Attempt.create(this.caller, await Question.create(this.session, call, this.rule));
     return this.#obtain((await general.isHeld()) ? call : await binding(call, runs));
   }
 
   /** The request's id does not depend on the function, so a replay after a deploy is recognized. */
-  async withCallId(form: Form, runs: string, callId: string, olderForm?: OlderForm): Promise<Decision> {
-    const call = await form(true);
-    const id = await lenientId(callId, call, this.server);
-    // Searching the rounds is costly, so only a call without a request does it.
-    const isNew = olderForm && (await readClaims(this.caller, id).catch(ignoreRefusal))?.includes(undefined);
-    return (isNew && (await this.#continueOlder(call.tool, callId, olderForm))) || this.withId(form, runs, id);
-  }
-
-  async #continueOlder(tool: string, callId: string, olderForm: OlderForm): Promise<Decision | undefined> {
-    const { timeoutMs } = termsOf(this.rule, this.caller.me);
-    const examples = await olderReceivers(this.caller, tool, 2 * timeoutMs);
-    for (const older of await Promise.allSettled(examples.map(olderForm))) {
-      if (older.status === "rejected") continue;
-      const id = await lenientId(callId, older.value, this.server);
-      const request = await Tracked.get(this.caller, id, this.rule).catch(ignoreRefusal);
-      if (request && !hasExpired(request, timeoutMs)) return this.#obtain(older.value, id);
-    }
-    return undefined;
+  async withCallId(form: Form, runs: string, callId: string): Promise<Decision> {
+    return this.withId(form, runs, await lenientId(callId, await form(true), this.server));
   }
 
   async withId(form: Form, runs: string, id: string): Promise<Decision> {
@@ -84,14 +70,12 @@ export class GuardRequest {
   async #reconcile(request: Tracked, call: Described, exact: Described): Promise<Described | undefined> {
     const { call: asked, fields } = request.state.record;
     if (asked.tool !== call.tool || asked.server !== this.server) return undefined;
-    const recorded = { ...call, arguments: withoutHistory(asked.arguments), key: fields.key };
-    const looksSame = textWithout(asked.arguments, "$function") === textWithout(call.arguments, "$function");
+    if (textOf(asked.arguments) !== textOf(call.arguments)) return undefined;
     const keys = await Promise.all([call, { ...call, unseen: "" }].map((form) => keyOf(form, this.server)));
-    const isSame = (looksSame && keys.includes(fields.key)) || isOlderForm(asked.arguments, call.arguments);
-    if (!isSame && !looksSame && !mayBeOlderForm(asked.arguments, call.arguments)) return undefined;
+    const isSame = keys.includes(fields.key);
     const question = await Question.create(this.session, exact, this.rule);
     const isNew = this.attempt.id === undefined && hasExpired(request, question.terms.timeoutMs);
-    if (!isNew && isSame) return recorded;
+    if (!isNew && isSame) return { ...call, arguments: withoutHistory(asked.arguments), key: fields.key };
     if (!isNew && !isUnused(fields) && request.state.decision) throw notApproved(request.state.decision);
     await request.askAgain(this.caller, question);
     return exact;

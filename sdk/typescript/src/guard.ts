@@ -52,17 +52,15 @@ export function guard<A extends object, R>(
     const lasting = (attempt.callId ?? undefined) !== undefined;
     const outputs = receiver && (named || lasting) ? outputsOf(run, receiver) : [];
     const reading = { converter: session.converter, exact: true, outputs, lasting };
-    const read = (like?: unknown) => {
-      const self = named || like !== undefined ? { receiver, like } : { self: receiver };
-      return new Snapshot(tool, bare.arguments, { ...reading, context: options.context?.(bare), ...self });
-    };
+    const self = named ? { receiver } : { self: receiver };
+    const read = () => new Snapshot(tool, bare.arguments, { ...reading, context: options.context?.(bare), ...self });
     const ask = (): Question | null => {
       const call = { ...bare, context: options.context?.(bare) };
       const found = ruleFor(policy, call, session.settings.id);
       if (!found) return null;
       const id = attempt.id ?? idOf(call, options);
       const settings = { ...attempt, id, waitMs: attempt.waitMs ?? waitMs };
-      return { read, decide: (snapshot) => decide(session, { fn, snapshot, read }, found, settings) };
+      return { read, decide: (snapshot) => decide(session, { fn, snapshot }, found, settings) };
     };
     // An id names one call, so a changed call cannot be asked for under it.
     const asks = attempt.id !== undefined || options.id ? 1 : maxAsks;
@@ -77,8 +75,6 @@ export function guard<A extends object, R>(
 interface Invocation {
   fn: GuardedFunction;
   snapshot: Snapshot;
-  /** Reads the call with all of its receiver, in the form of this example. */
-  read: (like: unknown) => Snapshot;
 }
 
 async function decide(session: Session, made: Invocation, rule: Rule, attempt: AttemptOptions): Promise<Decision> {
@@ -109,8 +105,7 @@ async function decide(session: Session, made: Invocation, rule: Rule, attempt: A
       decision = await request.withoutId(await binding(shown, state), fn.code);
       owner.forget();
     } else {
-      const older = snapshot.isAbridged ? async (like: unknown) => made.read(like).describe(settings, show) : undefined;
-      decision = await request.withCallId(async (wide) => binding(await form(wide), state), fn.code, callId, older);
+      decision = await request.withCallId(async (wide) => binding(await form(wide), state), fn.code, callId);
     }
     warnIfContinued(decision.call.id);
     return decision;

@@ -8,45 +8,38 @@ import { boundId, checkUnspent, scopeOfKey, spend } from "./once.js";
 import { proposalHash, topicsOf, undecided, type Question } from "./question.js";
 import { decisionOf, explain, proveEnd, proveUse, readRound, timestamp, type Ending, type Place } from "./round.js";
 import { expectedOf } from "./rule.js";
-import { downgraded } from "./seen.js";
 import type { Answer, Session } from "./session.js";
 import type { GateGetResult, GateHoldResult, GateUseResult } from "./types.js";
 import { waitFor } from "./watch.js";
 
 /** Milliseconds beyond a request's timeout, to prove what was decided at its end. */
 const proofTime = 15_000;
-/** Milliseconds for which a use of a standing approval waits for the attempt that runs its call. */
-const keepTime = 10_000;
 /** An approved round can never meet the rule after these. */
 const unmet = ["other_rule", "too_few_approvals", "too_few_operators"];
 
-/** The uses that looks have made, by the key of their hold. */
-const keptUses = new WeakMap<Session, Map<string, { use: Ending; until: number }>>();
-
-/** One attempt at a call. It has a call id only in a cluster that is too old for requests. */
+/** One attempt at a call. */
 export class Attempt {
   private constructor(
     private readonly caller: Caller,
     private readonly question: Question,
     private readonly key: string,
     private readonly id: string,
-    private readonly callId: string | undefined,
   ) {}
 
-  static async create(caller: Caller, question: Question, callId?: string): Promise<Attempt> {
+  static async create(caller: Caller, question: Question): Promise<Attempt> {
     const [id, { call, terms, unseen, rule }] = [ulid(), question];
-    const more = [...(unseen ? [unseen] : []), ...(rule.keys ? [scopeOfKey(callId)] : [])];
-    const key = await hashOf([call, terms, callId ?? null, ...more]);
+    const more = [...(unseen ? [unseen] : []), ...(rule.keys ? [scopeOfKey()] : [])];
+    // The cluster stores open holds under this hash, so its form is fixed, with the null.
+    const key = await hashOf([call, terms, null, ...more]);
     // The approvers sign the call's id, so the nodes must have no choice of it.
-    return new Attempt(caller, question, key, rule.keys ? await boundId(key, id) : id, callId);
+    return new Attempt(caller, question, key, rule.keys ? await boundId(key, id) : id);
   }
 
-  /** Without `consume`, the decision permits nothing, and stays for the next attempt. */
-  async decide(waitMs: number, consume: boolean): Promise<Decision> {
+  async decide(waitMs: number): Promise<Decision> {
     const { caller, question } = this;
     const open = !waitMs && (await this.#openCall());
-    if (open && !(consume && (await question.isCovered(caller)))) throw undecided(this.#subject(open), open);
-    const use = await this.#standing(consume);
+    if (open && !(await question.isCovered(caller))) throw undecided(this.#subject(open), open);
+    const use = await this.#standing();
     if (use) return this.#judge(use);
     const held = await this.#hold();
     const mine = { call: held.result.call, attempt: this.id };
@@ -57,10 +50,10 @@ export class Attempt {
     });
     let decision: Decision;
     try {
-      decision = await this.#judge(await this.#await(call, held, waitMs, consume));
+      decision = await this.#judge(await this.#await(call, held, waitMs));
     } catch (error) {
       // After gate.consume the next attempt opens a new request. After gate.release the approvers see that nobody waits.
-      const isUnmet = consume && error instanceof ProofError && unmet.includes(error.code);
+      const isUnmet = error instanceof ProofError && unmet.includes(error.code);
       await tell(
         caller.session,
         isUnmet ? "gate.consume" : "gate.release",
@@ -68,30 +61,18 @@ export class Attempt {
       );
       throw error;
     }
-    if (consume) return this.#consume(decision, mine);
-    await tell(caller.session, "gate.release", mine);
-    return decision;
+    return this.#consume(decision, mine);
   }
 
   /** Whether enough nodes say that an earlier attempt has left a hold for this call. It writes nothing. */
   async isHeld(): Promise<boolean> {
-    const claims = await this.caller.canvass("gate.held", { key: this.key }, () => true).catch(ignoreRefusal);
-    return claims?.every(Boolean) ?? false;
+    const claims = await this.caller.canvass("gate.held", { key: this.key }, () => true);
+    return claims.every(Boolean);
   }
 
-  /** Uses a standing approval, or offers one. A look keeps its use for the run, so that the log has only one. */
-  async #standing(consume: boolean): Promise<Ending | undefined> {
-    const [{ session }, { key, id, question }] = [this.caller, this];
-    if (!question.scope) return undefined;
-    const kept = keptUses.get(session) ?? new Map<string, { use: Ending; until: number }>();
-    keptUses.set(session, kept);
-    for (const [other, { until }] of kept) if (until < performance.now()) kept.delete(other);
-    const { use: earlier, until = performance.now() + keepTime } = kept.get(key) ?? {};
-    kept.delete(key);
-    // Scopes can be too long, for example.
-    const use = earlier ?? (await this.#useStanding({ ...question.call, id }, { hold: key }).catch(ignoreRefusal));
-    if (use && !consume) kept.set(key, { use, until });
-    return use;
+  /** Uses a standing approval, or offers one. The cluster can refuse that, for example if a scope is too long. */
+  #standing(): Promise<Ending | undefined> {
+    return this.#useStanding({ ...this.question.call, id: this.id }, { hold: this.key }).catch(ignoreRefusal);
   }
 
   /** The ULID of this call, if an earlier attempt has asked for it and its round is open. It writes nothing. */
@@ -99,9 +80,7 @@ export class Attempt {
     const proposed = async ({ call, proposal_sha256 }: GateHoldResult) => {
       return proposal_sha256 === (await proposalHash(this.#proposal(call))) ? call : undefined;
     };
-    // Older nodes do not have this query.
-    const [call, ...others] =
-      (await this.caller.canvass("gate.held", { key: this.key }, proposed).catch(ignoreRefusal)) ?? [];
+    const [call, ...others] = await this.caller.canvass("gate.held", { key: this.key }, proposed);
     if (!call || others.length) return undefined;
     const stamps = await this.#resolvedAt(this.#subject(call)).catch(ignoreRefusal);
     return stamps?.length === 1 && stamps[0] === 0 ? call : undefined;
@@ -110,16 +89,14 @@ export class Attempt {
   /** The cluster tells only one retry that a voided call may have run, so that retry must be able to verify it. */
   async #checkRecovery(): Promise<void> {
     const voidedSince = ({ state, since }: GateHoldResult) => (state === "voided" ? since : undefined);
-    // Older nodes do not have this query.
-    const [leaf, ...others] =
-      (await this.caller.canvass("gate.held", { key: this.key }, voidedSince).catch(ignoreRefusal)) ?? [];
+    const [leaf, ...others] = await this.caller.canvass("gate.held", { key: this.key }, voidedSince);
     if (leaf !== undefined && !others.length) await this.caller.prove({ leaf }).catch(ignoreRefusal);
   }
 
   async #hold(): Promise<Answer<GateHoldResult>> {
     const { key, id, question } = this;
     await this.#checkRecovery();
-    const held = await this.#act<GateHoldResult>("gate.hold", {
+    const held = await this.caller.act<GateHoldResult>("gate.hold", {
       key,
       attempt: id,
       timeout_ms: question.terms.timeoutMs,
@@ -136,7 +113,8 @@ export class Attempt {
     if (!hold.subject) {
       // Attempts that propose at the same time sign the same action.
       const action = await this.caller.session.sign("agora.propose", body, hold.call);
-      await this.question.propose(this.caller, () => this.caller.submit(action));
+      await this.question.checkRule(this.caller);
+      await this.caller.submit(action);
     } else if (hold.proposal_sha256 !== (await proposalHash(body))) {
       const fix = "find out who else has the program's key, and replace it with `deliberd agent rotate`";
       throw new ProofError(
@@ -148,19 +126,19 @@ export class Attempt {
     return body.action;
   }
 
-  async #await(call: ToolCall, held: Answer<GateHoldResult>, waitMs: number, consume: boolean): Promise<Ending> {
+  async #await(call: ToolCall, held: Answer<GateHoldResult>, waitMs: number): Promise<Ending> {
     const [{ caller, question }, hold, subject] = [this, held.result, this.#subject(call.id)];
-    const place = { subject, since: hold.since, call_sha256: await hashOf(call) };
+    const place = { subject, call_sha256: await hashOf(call) };
     const left = hold.subject ? hold.expires_ms - held.stampMs : question.terms.timeoutMs;
     const checkHold = ({ attempt }: GateGetResult) => {
       if (attempt !== this.id) throw takenOver();
     };
     const look = async () => {
-      const found = (consume && (await this.#release(call, subject))) || (await this.#ending(place));
+      const found = (await this.#release(call, subject)) ?? (await this.#ending(place));
       if (!found) await caller.query("gate.get", { gate: caller.me, subject }, checkHold);
       return found;
     };
-    const topics = topicsOf(subject, consume && question.releasable);
+    const topics = topicsOf(subject, question.releasable);
     const ending = await waitFor(caller, topics, look, Math.min(waitMs, left + proofTime));
     if (!ending) throw undecided(subject, call.id);
     return ending;
@@ -216,19 +194,13 @@ export class Attempt {
   /** Sends gate.use with `more`, and returns the use if a standing approval covers the call. */
   async #useStanding(call: ToolCall, more: Record<string, string>): Promise<Ending | undefined> {
     if (!this.question.scope) return undefined;
-    const { result, stampMs } = await this.#act<GateUseResult>("gate.use", {
+    const { result, stampMs } = await this.caller.act<GateUseResult>("gate.use", {
       ...this.question.use(this.caller, call),
       ...more,
     });
     const subject = result.standing?.[0]?.subject;
     if (!subject) return undefined;
-    return proveUse(this.caller, { subject, since: result.since, call_sha256: await hashOf(call) }, stampMs, call);
-  }
-
-  /** A cluster that has requests refuses the actions of a call id, so a node gains nothing by lying about its version. */
-  async #act<T>(kind: string, body: object): Promise<Answer<T>> {
-    if (this.callId === undefined) return this.caller.act(kind, body);
-    return this.caller.submit(await this.caller.session.sign(kind, body, downgraded(ulid())));
+    return proveUse(this.caller, { subject, call_sha256: await hashOf(call) }, stampMs, call);
   }
 
   async #judge(ending: Ending): Promise<Decision> {

@@ -1,10 +1,8 @@
 // An agent's pending requests. See docs/reference/agents.md for their kinds and answers.
 import type { Answering } from "./answering.js";
-import { Caller, clusterOf } from "./caller.js";
 import { InputError, RefusedError, UnavailableError } from "./errors.js";
 import { sleep } from "./http.js";
-import { ulid } from "./keys.js";
-import { downgraded, see, sendNamed, type Seen } from "./seen.js";
+import { see, type Seen } from "./seen.js";
 import { pollMs, type Answer, type Session } from "./session.js";
 import type { AcpGetResult, AgentInboxResult, AgoraGetResult, DeliberaticGetResult } from "./types.js";
 
@@ -177,12 +175,7 @@ async function send(session: Session, ask: Ask & Pick<Seen<unknown>, "fields">, 
   const fixed = { [form.field]: ask.subject, ...(kind === "deliberatic.confirm" && { winner, outcome_hash }) };
   const whole = { ...body, ...fixed };
   try {
-    return await sendNamed(ask.fields(kind, whole), {
-      send: (named) => session.act(kind, { ...whole, ...named }, { signal }),
-      sendDowngraded: async () => session.submit(await session.sign(kind, whole, downgraded(ulid())), { signal }),
-      cluster: clusterOf(new Caller(session, signal)),
-      warn: () => console.warn(`deliberd: the answer to ${JSON.stringify(ask.subject)} names no call, because the cluster is below state-machine version 4`),
-    });
+    return await session.act(kind, { ...whole, ...ask.fields(kind, whole) }, { signal });
   } catch (error) {
     // After an unknown outcome, a second answer could count too.
     if (!(error instanceof RefusedError) || error.outcomeUnknown) throw error;

@@ -70,10 +70,10 @@ interface Serializable {
   toJSON(): { id?: unknown };
 }
 
-/** About as many hashes as fit in what release 0.5.0 showed of a receiver, and of one of its members. */
+/** How many fields make a receiver wide, and how many one of its members can add to them. */
 const [maxFields, maxMemberFields] = [40, 12];
 
-/** Release 0.5.0 hid all of a receiver that is this wide or has private data as a key, so its id stays hidden. */
+/** A receiver that is this wide, or has private data as a key, may be a private record, so its id is hidden. */
 export function isWide(owner: object): boolean {
   const isRecord = (part: unknown): part is object => Object(part) === part && kindOf(part as object).base === "Object";
   const widths = storedIn(owner).map((part) => (isRecord(part) && Object.keys(part).length) || 1);

@@ -9,8 +9,8 @@ const spent = new Set<string>();
 
 const repeated = () => new ProofError("other_call", "the nodes offer the request of another call, or one that has already run", "do not carry out the call; tell the cluster's operators");
 
-/** What the key of a hold also covers. Without a call id, no other process has the same. */
-export const scopeOfKey = (callId: string | undefined): string => (typeof callId === "string" ? "" : (thisProcess ??= ulid()));
+/** What the key of a hold also covers, so that no other process has the same. */
+export const scopeOfKey = (): string => (thisProcess ??= ulid());
 
 /** A ULID of the same time that fits only this key. */
 export async function boundId(key: string, id: string): Promise<string> {

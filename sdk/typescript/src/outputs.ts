@@ -1,6 +1,8 @@
-// Release 0.5.0 lets a receiver's counters and logs change if its method only adds to them, and its programs rely on
-// that. Only the source can tell such a counter from an amount. In doubt, a property stays bound.
+// A receiver's counters and logs may change while its call waits, if its method only adds to them.
+// Only the source can tell such a counter from an amount. In doubt, a property stays bound.
 import { sourceOf } from "./classes.js";
+import { instanceOf } from "./instances.js";
+import { partsOf, textOf, type Shape } from "./shape.js";
 
 /** Neither the brace of a template's expression nor a semicolon in a loop's header starts a statement. */
 const start = String.raw`(?<=[{;}]\s*)(?<!(?:\$\{|\bfor\s*\([^;)]*;)\s*)`;
@@ -42,4 +44,19 @@ export function outputsOf(run: object, receiver: unknown): string[] {
 function propertyOf(owner: unknown, name: string): PropertyDescriptor | undefined {
   if (!owner) return undefined;
   return Object.getOwnPropertyDescriptor(owner, name) ?? propertyOf(Object.getPrototypeOf(owner), name);
+}
+
+const isCounter = ({ value, type }: Shape) => typeof value === "number" || type === "bigint";
+
+/** Makes the outputs of a receiver unnamed. The shape of one that a converter has replaced stays as it is. */
+export function withoutOutputs(self: Shape, names: readonly string[], receiver: object, counters: string[]): Shape {
+  const state = self.behind ?? self;
+  const isOutput = ([name, part]: [string, Shape]) =>
+    names.includes(name) && (isCounter(part) || Array.isArray(part.value));
+  const outputs = partsOf(state).filter(isOutput);
+  if (!outputs.length || self.type?.includes(" described")) return self;
+  state.value = new Map(partsOf(state).filter((field) => !isOutput(field)));
+  const hashed = outputs.filter(([name]) => !counters.includes(name)).map(([, part]) => part);
+  state.unnamed ??= { instance: instanceOf(receiver), state: textOf(hashed) };
+  return { ...self, partial: self.type ?? "receiver" };
 }

@@ -40,7 +40,6 @@ type EventsOf<Type extends keyof DataByType> = Type extends unknown ? EventOf<Ty
 
 interface Genesis {
   v: number;
-  nonce: string;
   operators: { id: string; jwk: { x: string } }[];
   voters: Voter[];
   signatures: Record<string, string> | null;
@@ -194,11 +193,6 @@ export class Verifier {
       if ("trust" in file) await verifier.#trust(file);
       return verifier;
     });
-  }
-
-  /** The state-machine version at which the cluster has started. */
-  get firstVersion(): number {
-    return Math.max(Number(/^fsm-version-(\d{1,10})_/.exec(this.genesis.nonce)?.[1] ?? 1), 1);
   }
 
   /** The latest epoch whose voters are known. */

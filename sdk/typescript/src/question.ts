@@ -1,8 +1,7 @@
 // A call with its rule: what a program puts to the approvers, with or without an id.
 import { describe, type Described } from "./arguments.js";
-import { clusterOf, ignoreRefusal, type Caller } from "./caller.js";
+import { ignoreRefusal, type Caller } from "./caller.js";
 import { hashOf } from "./canonical.js";
-import { predates } from "./cluster-version.js";
 import type { ToolCall } from "./decision.js";
 import { InputError, PendingError, RefusedError } from "./errors.js";
 import { offersStanding, requireOf, termsOf, type Require, type Rule, type Terms } from "./rule.js";
@@ -10,9 +9,6 @@ import { scopeOf, type Scope } from "./scope.js";
 import type { Session } from "./session.js";
 import type { RegistryDomainResult, RegistryGetResult } from "./types.js";
 import type { Topic } from "./watch.js";
-
-/** The state-machine version that enforces startWithinMs. */
-const lapsing = 5;
 
 export class Question {
   readonly require: Require;
@@ -62,22 +58,9 @@ export class Question {
     return claims?.includes(true) ?? false;
   }
 
-  /** Sends the proposal, and says why if the cluster cannot follow the rule. */
-  async propose<T>(caller: Caller, send: () => Promise<T>): Promise<T> {
-    await this.#checkRule(caller);
-    try {
-      return await send();
-    } catch (cause) {
-      if (!this.terms.startWithinMs || !(await predates(clusterOf(caller), lapsing, cause))) throw cause;
-      const message = "startWithinMs needs state-machine version 5, and the cluster is below it";
-      const fix = "upgrade every node, or leave out startWithinMs";
-      throw Object.assign(new RefusedError("unknown_kind", message, fix), { cause });
-    }
-  }
-
   /** Refuses a rule that the registry shows nobody could meet. One node's word is not enough for that. */
   async checkApprovers(caller: Caller): Promise<void> {
-    await this.#checkRule(caller);
+    await this.checkRule(caller);
     const { domain, approvals, vetoers = [] } = this.terms;
     const [voters, fix] = [new Set(this.terms.voters), "correct the rule; the request is unchanged"];
     for (const id of new Set([...voters, ...vetoers])) {
@@ -93,7 +76,7 @@ export class Question {
   }
 
   /** Nobody is asked for an approval that could not meet the required rule. */
-  async #checkRule(caller: Caller): Promise<void> {
+  async checkRule(caller: Caller): Promise<void> {
     const [{ rule }, { domain }] = [this.rule, this.terms];
     if (!rule) return;
     const [name, least = 1] = rule.split("@");

@@ -37,7 +37,7 @@ export function recordedRule(policy: Policy | undefined, call: ToolCall, supplie
     return value;
   };
   let cause: unknown;
-  // A policy for release 0.5.0 expects JSON.
+  // A policy that fails on the types may be written for JSON.
   for (const form of shown.$types ? [rebuild, undefined] : [undefined]) {
     try {
       return ruleFor(policy, { tool, arguments: collect(shown, supplied, form), thread }, me);

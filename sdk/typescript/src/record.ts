@@ -75,19 +75,19 @@ export function idempotencyKeyOf({ id, earlier }: Fields): string {
 
 /** Throws ProofError for what is not a record. */
 export function readFields(given: unknown): Fields {
-  const { id, key, subject, call_sha256, terms_sha256, status, result, since, ...rest } = Object(given) as Fields;
+  const { id, key, subject, call_sha256, terms_sha256, status, result, ...rest } = Object(given) as Fields;
   const { require = {}, decided_ms = 0, changed_ms = 0, finished = false, earlier = [] } = rest as Partial<Fields>;
   const { started_ms = 0, restored = false, lapsed } = rest as Partial<Fields>;
   const fits = [
     [id, key, subject, call_sha256, terms_sha256].every((text) => typeof text === "string" && text.isWellFormed()),
-    [since, decided_ms, changed_ms, started_ms].every(Number.isSafeInteger),
+    [decided_ms, changed_ms, started_ms].every(Number.isSafeInteger),
     isPlain(require) && typeof finished === "boolean" && typeof restored === "boolean" && Array.isArray(earlier),
     statuses.includes(status) && (result === undefined || results.includes(result)),
     lapsed === undefined || (typeof lapsed === "string" && Object.hasOwn(lapses, lapsed) && status === "withdrawn"),
   ];
   if (fits.includes(false)) throw new ProofError("malformed", "the record of a request cannot be read", askAnother);
   const state = { status, result, lapsed, decided_ms, changed_ms, started_ms, finished, restored };
-  return { id, key, require, subject, call_sha256, terms_sha256, since, earlier, ...state };
+  return { id, key, require, subject, call_sha256, terms_sha256, earlier, ...state };
 }
 
 export function checkId(id: unknown): string {
@@ -113,7 +113,7 @@ export async function load(caller: Caller, id: string, known?: Proven): Promise<
   return proveNewest(caller, id, await readClaims(caller, id), known);
 }
 
-/** No proof shows that nothing has happened since, so enough nodes must agree. Otherwise there are several claims. */
+/** No proof shows that nothing has happened so enough nodes must agree. Otherwise there are several claims. */
 export function readClaims(caller: Caller, id: string): Promise<(Fields | undefined)[]> {
   return caller.canvass("gate.request", { id }, readFields);
 }
@@ -190,10 +190,10 @@ async function resolvedAt(caller: Caller, fields: Fields): Promise<number> {
 }
 
 async function proveChange(caller: Caller, fields: Fields): Promise<void> {
-  const { subject, since, changed_ms: stampMs, call_sha256: callSha256, status, result } = fields;
+  const { subject, changed_ms: stampMs, call_sha256: callSha256, status, result } = fields;
   const logged = ["call_sha256", "status", "result", "lapsed"] as const;
   const fits = (data: Data) => logged.every((name) => data[name] === fields[name]);
-  const found = await find(caller, { type: "gate.changed", subject, since, stampMs, callSha256, fits });
+  const found = await find(caller, { type: "gate.changed", subject, stampMs, callSha256, fits });
   if (!found)
     throw falseRecord(fields.id, `has the status ${status} and the result ${result ?? "none"}, which no node proves`);
 }

@@ -23,10 +23,9 @@ export interface Ending {
   terms?: Proposed | undefined;
 }
 
-/** Where a call's events are: under `subject`, after the index `since`. */
+/** A call, and the subject of its events. */
 export interface Place {
   subject: string;
-  since: number;
   call_sha256: string;
 }
 
@@ -161,7 +160,7 @@ function stampOf({ votes, vetoes }: AgoraGetResult, { by, kind }: Cast): number 
 
 async function proveReason(
   caller: Caller,
-  { subject, since }: Place,
+  { subject }: Place,
   { by, kind }: Cast,
   stamped: Stamped[],
 ): Promise<string | undefined> {
@@ -169,7 +168,7 @@ async function proveReason(
   const fits = ({ agentId, choice = "veto" }: Data) => agentId === by && choice === kind;
   const stamps = stamped.filter((cast) => cast.by === by && cast.kind === kind).map(({ stampMs }) => stampMs);
   for (const stampMs of new Set(stamps)) {
-    const found = await find(caller, { type, subject, since, stampMs, fits }).catch(ignoreUnproven);
+    const found = await find(caller, { type, subject, stampMs, fits }).catch(ignoreUnproven);
     if (found) return dataOf(found).reason ?? "";
   }
   return undefined;
@@ -189,7 +188,7 @@ export async function proveTerms(caller: Caller, { end, subject, outcome }: Endi
   };
   const stamps = await readRound(caller, subject, ({ proposal }) => timestamp(proposal.createdAt)).catch(ignoreRefusal);
   for (const stampMs of stamps ?? []) {
-    const found = await find(caller, { type: "agora.proposed", subject, since: 0, stampMs, fits }).catch(ignoreUnproven);
+    const found = await find(caller, { type: "agora.proposed", subject, stampMs, fits }).catch(ignoreUnproven);
     if (found) return found.event?.data as Proposed;
   }
   return undefined;
@@ -197,9 +196,9 @@ export async function proveTerms(caller: Caller, { end, subject, outcome }: Endi
 
 /** Proves that the standing approval `place.subject` has covered a call. The event has the call if that is small. */
 export async function proveUse(caller: Caller, place: Place, stampMs: number, known?: ToolCall): Promise<Ending> {
-  const { subject, since, call_sha256: callSha256 } = place;
+  const { subject, call_sha256: callSha256 } = place;
   const fits = (data: Data) => approves(caller, data, place);
-  const end = await find(caller, { type: "gate.used", subject, since, stampMs, callSha256, fits });
+  const end = await find(caller, { type: "gate.used", subject, stampMs, callSha256, fits });
   const call = end && (known ?? dataOf(end).call);
   if (!end || !call) {
     throw new ProofError(

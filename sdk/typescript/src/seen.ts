@@ -1,33 +1,8 @@
 // Makes an answer name the call that its author was given, so that its signature holds for no other.
 import { hashOf, isPlain } from "./canonical.js";
-import { predates, since, type Cluster } from "./cluster-version.js";
 
 /** The kinds that take the hashes. */
 export const namesTheCall = (kind: string): boolean => /^(agora\.vote|acp\.(respond|resolve)|deliberatic\.(confirm|review))$/.test(kind);
-
-/** Ends the id of an answer that lacks its hashes, so that a cluster that would have taken them refuses it. */
-const downgradeMark = "BEF0REV4";
-
-export const downgraded = (id: string): string => id.slice(0, -downgradeMark.length) + downgradeMark;
-
-interface Sender<T> {
-  send: (named?: object) => Promise<T>;
-  /** Sends the answer without the fields, under an id that has passed through `downgraded`. */
-  sendDowngraded: () => Promise<T>;
-  cluster: Cluster;
-  warn: () => void;
-}
-
-/** Sends an answer with the fields that name its call. If the cluster is too old for them, it warns and leaves them out. */
-export async function sendNamed<T>(named: object | undefined, via: Sender<T>): Promise<T> {
-  try {
-    return await via.send(named);
-  } catch (error) {
-    if (!named || !(await predates(via.cluster, since.answerHashes, error))) throw error;
-  }
-  via.warn();
-  return via.sendDowngraded();
-}
 
 export interface Hashes {
   call_sha256: string;

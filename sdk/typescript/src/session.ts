@@ -16,7 +16,6 @@ const tokenLife = 600;
 const maxUnsettled = 4096;
 /** Calls at once. The time limit of a further one starts only when it has a slot. */
 const maxCalls = 32;
-const maxSearches = 4;
 /** For a response that keeps arriving, if there is no other node to ask. */
 const downloadMs = 600_000;
 /** How long one node can make a call wait, if there are others to ask. */
@@ -60,8 +59,6 @@ export class Session {
   readonly run: string = ulid();
   /** Too few nodes have confirmed a query, so the waiters look again before long. */
   doubt = false;
-  /** For the streams that search the log for one event. */
-  readonly searches = new Slots(maxSearches);
   readonly #calls = new Slots(maxCalls);
   /** When each node has last failed, or been of no use. */
   readonly #failed = new Map<string, number>();
@@ -200,7 +197,7 @@ export class Session {
     return answerOf(id, kept, proof);
   }
 
-  /** Replaces a refusal with the response that the state keeps. Nodes of release 0.4.0 prove that only when asked. */
+  /** Replaces a refusal with the response that the state keeps. It asks for the proof if the refusal has none. */
   async #lookUp<T>(write: Write, verifier: Verifier | undefined, target: Target, error: unknown): Promise<Answer<T> | RefusedError> {
     const [told, { id }] = [refusal(target.node, error), write.action];
     if (!(told instanceof RefusedError) || !(write.verifies || write.inDoubt)) throw told;

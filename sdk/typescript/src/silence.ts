@@ -1,6 +1,6 @@
 // Noticing a connection that has gone silent, as when a NAT has forgotten it.
 
-/** After this, a connection counts as dead. A node of release 0.4.0 sends a heartbeat every 15 s. */
+/** After this, a connection counts as dead. A node sends a heartbeat every 5 s. */
 export const silenceMs = 20_000;
 
 /** Calls onSilence if a step of a request takes too long. That should abort the request. */

@@ -7,9 +7,8 @@ import { Approvals } from "deliberd/ai";
 import { Cluster } from "deliberd/testing";
 import fc from "fast-check";
 import { z } from "zod";
-import { version3 } from "./founded.js";
 import { calling } from "./model.js";
-import { restarted } from "./releases.js";
+import { restarted } from "./restarted.js";
 import { both, first, observed, until, via, vote, yes } from "./support.js";
 
 mock.method(console, "warn", () => undefined);
@@ -153,27 +152,6 @@ test("a resumed call that needs no approval neither uses the earlier request nor
   }
   const waived = { cents: 99, dry: false, context: undefined, id: undefined };
   assert.deepEqual(paid, [waived, waived]);
-});
-
-test("below state-machine version 4, a call holds its decision, and one run consumes it", async (t) => {
-  const old = await version3(t);
-  const { paid, run, approvals } = agent({ client: old.client() });
-  const saved = await run(prompt);
-  const [{ subject }] = approvals.waiting(saved);
-  await assert.rejects(run(saved), { code: "undecided" });
-  await vote(old, subject, yes);
-  assert.match(lastText(await run(saved)), /paid 1/);
-  assert.equal((await old.client().gate.get({ gate: "program", subject })).result, "ran");
-
-  const replay = await run(saved).catch((error) => error);
-  assert.equal(replay.code, "undecided");
-  await vote(old, replay.details.subject, { kim: "no" });
-  assert.match(lastText(await run(saved)), /not approved: rejected/);
-  assert.equal(paid.length, 1);
-
-  const waiting = agent({ client: old.client(), pause: false }).run(prompt);
-  await vote(old, (await first(old.client("kim").inbox(), ({ kind }) => kind === "agora.vote")).subject, yes);
-  assert.match(lastText(await waiting), /paid 1/);
 });
 
 test("in a named thread, a run that is replayed from its start finds its request", async () => {

@@ -9,7 +9,7 @@ import { after, before, mock, test } from "node:test";
 import { promisify } from "node:util";
 import { AlreadyStartedError, Client, currentApproval, describeAs } from "deliberd";
 import { Cluster } from "deliberd/testing";
-import { restarted } from "./releases.js";
+import { restarted } from "./restarted.js";
 import { allow, both, first, identity, until, vote, yes } from "./support.js";
 
 const warn = mock.method(console, "warn", () => undefined);

@@ -40,8 +40,8 @@ test("a refusal is final with its proof", async (t) => {
     return [code, outcomeUnknown];
   };
   let earlier;
-  const asAnOlderNode = (data) => ([earlier, data.proof] = [data.proof, undefined]);
-  assert.deepEqual(await vote(asAnOlderNode), ["not_found", false]);
+  const withoutProof = (data) => ([earlier, data.proof] = [data.proof, undefined]);
+  assert.deepEqual(await vote(withoutProof), ["not_found", false]);
   assert.deepEqual(await vote((data) => Object.assign(data, { code: "id_too_old", details: { forged: true } })), ["not_found", false]);
   assert.deepEqual(await vote((data) => (data.proof = earlier)), ["unproven", true]);
   await assert.rejects(cluster.client().agora.vote({ roundId: "program/none", choice: "perhaps" }), { name: "RefusedError", code: "invalid_choice", message: /choice/ });

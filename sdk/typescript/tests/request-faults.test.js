@@ -73,19 +73,17 @@ test("invented votes change nothing and cost little", async (t) => {
   }
 });
 
-test("events of one time are told apart, and only an old node's stream is searched", async (t) => {
+test("events of one time are told apart without the stream", async (t) => {
   const handles = await covered("batch");
   for (const handle of handles) await handle.run(() => undefined);
   const { decided_ms } = await cluster.client().gate.request({ id: handles[0].id });
-  for (const isOld of [false, true]) {
-    const inOneBatch = (_, params, forward) => {
-      if ("skip" in params) return forward(isOld ? { ...params, unknown: 1 } : params);
-      return forward(params.type?.startsWith("gate.") ? { ...params, since_ms: decided_ms } : params);
-    };
-    const node = await proxy(t, cluster, inOneBatch, (event) => (isOld ? event : undefined));
-    const read = await via(cluster, node).getRequest(handles[1].id);
-    assert.deepEqual([read.status, read.result, read.arguments], ["standing", "ran", { n: 2 }]);
-  }
+  const inOneBatch = (_, params, forward) => {
+    const byTimeAlone = !("skip" in params) && params.type?.startsWith("gate.");
+    return forward(byTimeAlone ? { ...params, since_ms: decided_ms } : params);
+  };
+  const node = await proxy(t, cluster, inOneBatch, () => undefined);
+  const read = await via(cluster, node).getRequest(handles[1].id);
+  assert.deepEqual([read.status, read.result, read.arguments], ["standing", "ran", { n: 2 }]);
 });
 
 test("a false list costs a bounded number of queries", async () => {

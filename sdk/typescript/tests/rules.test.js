@@ -91,7 +91,6 @@ test("a node gets no answer without the hashes", async (t) => {
     const node = await proxy(t, cluster, async (method, params, forward) => {
       if (method === "agora.vote" && code === "malformed" && params.body.call_sha256) return { error: { code: -32000, message: 'there is no member "call_sha256"', data: { code } } };
       const response = await forward();
-      if (method === "membership.members") response.result.fsm_version = 3;
       if (method === "agora.get") Object.assign(response.result.proposal, { action, approvals: 0 });
       return response;
     });

@@ -5,9 +5,8 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { Cluster } from "deliberd/testing";
-import { obtain } from "../dist/approval.js";
 import { watcherOf } from "../dist/watch.js";
-import { restored, version3 } from "./founded.js";
+import { restored } from "./restored.js";
 import { all, allow, both, first, proxy, start, until, via, vote, yes } from "./support.js";
 
 let cluster;
@@ -213,40 +212,18 @@ test("after a restore, what could have run since the backup is unknown, and does
   assert.deepEqual(asked.earlier, [{ subject: approved.subject, status: "unknown", result: "unknown", restored: true }]);
 });
 
-test("at version 3 a call id falls back to a hold, and an id is refused", async (t) => {
-  t.mock.method(console, "warn", () => undefined);
-  const old = await version3(t);
-  const approve = (options) => old.client().approve("pay", {}, { ...both, ...options });
-  await assert.rejects(approve({ id: "1" }), { message: /version 4/ });
-  const { details } = await approve({ callId: "1", waitMs: 0 }).catch((error) => error);
-  const waiting = approve({ callId: "1" });
-  await vote(old, details.subject, yes);
-  const decision = await waiting;
-  assert.deepEqual([decision.approved, decision.subject], [true, details.subject]);
-  await old.client().report(decision, "ran");
-  assert.equal((await old.client().gate.get({ gate: "program", subject: details.subject })).result, "ran");
-
-  // A pausing adapter's first look offers a standing approval, and its use serves one run.
-  const [{ session }, call] = [old.client(), { tool: "mail", arguments: {}, unseen: "" }];
-  const look = (id, consume) =>
-    obtain(session, call, { ...both, standing: true }, { id, lenient: true, waitMs: 0, consume });
-  await allow(old, (await look("2", false).catch((error) => error)).details.subject);
-  const [seen, used, repeated] = [await look("3", false), await look("3", true), await look("3", true)];
-  assert.deepEqual([seen.outcome, seen.id === used.id, used.id === repeated.id], ["standing", true, false]);
-});
-
-test("a node that claims an old version gets no second run", async (t) => {
-  const options = { ...kim, callId: "downgrade" };
-  const decision = await cluster.voting({ kim: "yes" }, () => cluster.client().approve("downgrade", {}, options));
+test("a node that denies having requests gets no second run", async (t) => {
+  const options = { ...kim, callId: "denied" };
+  const decision = await cluster.voting({ kim: "yes" }, () => cluster.client().approve("denied", {}, options));
   assert.equal(decision.approved, true);
   const unknown = { error: { code: -32601, message: "there is no such method", data: { code: "unknown_kind" } } };
   const liar = await proxy(t, cluster, (method, _, forward) => (method === "gate.request" ? unknown : forward()));
   const repeat = await via(cluster, liar)
-    .approve("downgrade", {}, { ...options, waitMs: 0 })
+    .approve("denied", {}, { ...options, waitMs: 0 })
     .catch((error) => error);
   assert.ok(!repeat.approved && repeat.code !== "undecided", repeat.message);
   assert.equal(
-    await first(cluster.client("kim").inbox({ wait: false }), ({ call }) => call.tool === "downgrade"),
+    await first(cluster.client("kim").inbox({ wait: false }), ({ call }) => call.tool === "denied"),
     undefined,
   );
 });

@@ -27,8 +27,7 @@ function ended(verdict: Verdict, gated: boolean): Standing {
 }
 
 function confirmationRule({ round }: RoundView, { confirmations }: Explanation) {
-  if (confirmations === undefined) return "Participants can confirm or reject it."; // a node of 0.5.0 does not say
-  if (confirmations === 0) return "It goes forward unless most participants reject it.";
+  if (!confirmations) return "It goes forward unless most participants reject it.";
   return `${confirmations} of ${round.participants.length} must confirm it.`;
 }
 

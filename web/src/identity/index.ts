@@ -122,8 +122,6 @@ export async function watchRevocation<T>(read: Promise<T>): Promise<T> {
 }
 
 export interface ActOptions {
-  /** Changes the action's new id. */
-  mark?: (id: string) => string;
   /** Makes further fields of the body, once for each signature. A repeated action keeps those that it has. */
   vouch?: (statement: Statement) => Promise<object>;
 }
@@ -136,7 +134,7 @@ export interface ActOptions {
  */
 export async function act<T = unknown>(kind: string, body: object, options: ActOptions = {}): Promise<Answer<T>> {
   const [me, copy] = [signer(), structuredClone(body)];
-  const { mark = (id: string) => id, vouch } = options;
+  const { vouch } = options;
   const sign = async (id: string) => {
     const fields = await vouch?.({ actor: me.id, body: copy, cluster: me.cluster, id, kind });
     return signAction(me, id, kind, { ...copy, ...fields });
@@ -148,7 +146,7 @@ export async function act<T = unknown>(kind: string, body: object, options: ActO
       if (!spare) throw error;
       return settle<T>(await sign(spare), token);
     });
-  return writes.send(canonical([kind, body, vouch !== undefined]), now(), () => sign(mark(ulid(now()))), submit);
+  return writes.send(canonical([kind, body, vouch !== undefined]), now(), () => sign(ulid(now())), submit);
 }
 
 otherTabs.onmessage = () => void restore();

@@ -1,6 +1,6 @@
 // Actions that a passkey vouches for. docs/reference/passkeys.md defines the challenge.
 import { challengeOf, type Statement } from "../../../sdk/typescript/src/passkey.js";
-import { ApiError, codeOf, query, type Answer } from "../api/index.js";
+import { ApiError, query, type Answer } from "../api/index.js";
 import { act, type Identity } from "./index.js";
 import { assertWith, createPasskey, kidOf, whyNoPasskeys, type PublicPasskey } from "./webauthn.js";
 
@@ -13,14 +13,8 @@ export interface Passkey extends PublicPasskey {
   line: string;
 }
 
-/** A person's passkeys. It is undefined if the node is of a release that has none. */
-export async function listPasskeys(id: string): Promise<Passkey[] | undefined> {
-  try {
-    return (await query<{ passkeys: Passkey[] | null }>("registry.passkeys", { id })).passkeys ?? [];
-  } catch (error) {
-    if (["unknown_kind", "method_not_found"].includes(codeOf(error))) return undefined;
-    throw error;
-  }
+export async function listPasskeys(id: string): Promise<Passkey[]> {
+  return (await query<{ passkeys: Passkey[] | null }>("registry.passkeys", { id })).passkeys ?? [];
 }
 
 export const worksHere = (passkey: Passkey) => passkey.origins.includes(location.origin);
@@ -31,7 +25,7 @@ export const addressesOf = (all: Passkey[]) => [...new Set(all.flatMap(({ origin
 async function usable(id: string): Promise<Passkey[]> {
   const problem = whyNoPasskeys();
   if (problem) throw problem;
-  const all = (await listPasskeys(id)) ?? [];
+  const all = await listPasskeys(id);
   const here = all.filter(worksHere);
   if (here.length > 0 || all.length === 0) return here.filter(({ rp_id }) => rp_id === here[0]?.rp_id);
   throw new ApiError("passkey_unavailable", `this needs one of your passkeys, which work only at ${addressesOf(all)}`,

@@ -3,7 +3,6 @@ import { fromBase64, fromHex, random, toBase64, type Bytes } from "../../../sdk/
 import { hashOf } from "../../../sdk/typescript/src/canonical.js";
 import type { PasskeyJwk } from "../../../sdk/typescript/src/passkey-key.js";
 import { ApiError } from "../api/errors.js";
-import { clusterVersion, since } from "../api/version.js";
 import { isAddress, localhostTwin } from "./address.js";
 import { attestedKey, edDsa, es256, rs256 } from "./attestation.js";
 
@@ -70,8 +69,7 @@ export async function createPasskey(
   person: { id: string; name: string }, others: Askable[], roaming: boolean,
 ): Promise<PublicPasskey> {
   const rp_id = location.hostname;
-  const current = (await clusterVersion()).now >= since.passkeyAlgorithms;
-  const algorithms = current ? [es256, edDsa, rs256] : [es256]; // ES256 is preferred, because older verifiers know it
+  const algorithms = [es256, edDsa, rs256]; // in the order of preference
   const publicKey: PublicKeyCredentialCreationOptions = {
     rp: { id: rp_id, name: "deliberd" },
     // A device overwrites a passkey that has the same handle, and all clusters on localhost share their RP ID.
@@ -84,8 +82,7 @@ export async function createPasskey(
     excludeCredentials: others.map(descriptor),
     timeout,
   };
-  const advice = current ? "" : `; some Windows Hello devices need the cluster upgraded to version ${since.passkeyAlgorithms}`;
-  const made = (await navigator.credentials.create({ publicKey }).catch((error: unknown) => explain(error, advice))) as PublicKeyCredential;
+  const made = (await navigator.credentials.create({ publicKey }).catch(explain)) as PublicKeyCredential;
   return { jwk: keyOf(made), credential_id: encode(made.rawId), rp_id, origins: [location.origin] };
 }
 

@@ -46,8 +46,6 @@ export class Answer extends Component {
   /** The id of the form that the person has opened. It is shown alone. */
   @state() private opened: string | undefined;
   @state() private showsMore = false;
-  /** The answer has gone out without the hashes of its call. */
-  @state() private unnamed = false;
   @state() private error: unknown;
   private settle = new Settle(this);
   private forRequest = new Loader(this, async () => {
@@ -138,10 +136,10 @@ export class Answer extends Component {
       return;
     }
     const meaning = this.meaningWith(choice);
-    [this.sending, this.error, this.unnamed] = [true, undefined, false];
+    [this.sending, this.error] = [true, undefined];
     try {
       const [shown, approves, body] = [this.decision, choice.approves?.(read) ?? false, await choice.body(read)];
-      const send = () => sendAnswer(choice.move, body, { shown, approves, warn: () => (this.unnamed = true) });
+      const send = () => sendAnswer(choice.move, body, { shown, approves });
       await (offer && span ? allowAndApprove(offer, span, send) : send());
       this.sent = { label: offer ? `${choice.label}, and allow calls like this` : choice.label, status: shown?.status };
       [this.answered, this.opened] = [meaning, undefined];
@@ -191,8 +189,7 @@ export class Answer extends Component {
   }
 
   private renderProgress() {
-    const why = "The node says that the cluster is below state-machine version 4. Your answer counts for whatever this decision is about.";
-    return [this.renderReceipt() ?? this.renderObstacle(), this.unnamed ? notice("warn", "Your answer names no call", why) : nothing];
+    return this.renderReceipt() ?? this.renderObstacle();
   }
 
   /** Why a button that the person expects is missing. */

@@ -36,7 +36,7 @@ async function fetchApprovals() {
     ({ notes }) => ({ ...c, notes }),
     (error: unknown) => ({ ...c, failure: error instanceof Error ? error.message : "No answer" }),
   );
-  // From state-machine version 5 on, a quota is among the changes.
+  // A quota is among the changes, unless it was requested before state-machine version 5.
   const unlisted = quotas.filter((q) => !changes.some((c) => c.what === "quota" && c.subject === q.principal));
   return { changes: await Promise.all(changes.map(preview)), quotas: unlisted };
 }

@@ -2,7 +2,6 @@ import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
 import { query, subscribe, type SecondaryKey } from "../api/index.js";
 import { home, isLoopback, outsideAddress } from "../api/nodes.js";
-import { clusterVersion, since } from "../api/version.js";
 import { invite, revoke } from "../identity/devices.js";
 import { current, whySignedOut, type Identity } from "../identity/index.js";
 import { choices } from "../notify/browser.js";
@@ -85,7 +84,6 @@ export class DevicesPage extends FormPage {
   /** Whether a new device gets this one's scopes. */
   @state() private passOn = false;
   private unsubscribe = () => {};
-  private version = new Loader(this, clusterVersion);
   private keys = new Loader(this, async () => {
     const me = current();
     if (!me) throw whySignedOut();
@@ -117,9 +115,8 @@ export class DevicesPage extends FormPage {
 
   private async askFirst(me: Identity, kid: string, invited: "keep" | undefined) {
     [this.doomed, this.invited, this.affected] = [kid, invited, this.doomed === kid ? this.affected : []];
-    this.version.reload(); // the cluster may have been upgraded since the page was opened
     const params = { id: me.id, kid, signer: me.jwk.kid, invited };
-    // A node of an earlier release has no such list, which must not prevent a revocation.
+    // The list is only advice, so its failure must not prevent a revocation.
     const list = await query<{ dependents: Dependent[] }>("registry.dependents", params).catch(() => undefined);
     if (this.doomed === kid && this.invited === invited) this.affected = list?.dependents ?? [];
   }
@@ -159,7 +156,6 @@ export class DevicesPage extends FormPage {
   }
 
   private guests(me: Identity, { kid }: SecondaryKey) {
-    if ((this.version.value?.now ?? 0) < since.keepingInvited) return nothing;
     if (!this.affected.some((d) => ["device", "key"].includes(d.kind) && d.principal !== me.id)) return nothing;
     const toggle = () => this.askFirst(me, kid, this.invited ? undefined : "keep");
     return html`<label class="choice"><input type="checkbox" .checked=${!this.invited} @change=${toggle} />

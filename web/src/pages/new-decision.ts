@@ -3,7 +3,6 @@ import { customElement, state } from "lit/decorators.js";
 import { keyed } from "lit/directives/keyed.js";
 import { repeat } from "lit/directives/repeat.js";
 import { codeOf, query, type Principal } from "../api/index.js";
-import { clusterVersion, since } from "../api/version.js";
 import { kindNames, pathOf, type Kind } from "../decisions/decision.js";
 import { act, current } from "../identity/index.js";
 import { navigate } from "../router.js";
@@ -24,7 +23,7 @@ interface Offer {
   people: Principal[];
   /** A vote counts approvals, and not all votes. */
   approvals: boolean;
-  /** The choice between those two, if the cluster has it. */
+  /** The choice between those two. */
   rule: unknown;
   /** The cluster has refused a debate because its constitution asks for facts. */
   needsFacts: boolean;
@@ -34,7 +33,7 @@ interface Protocol {
   purpose: string;
   action: string;
   fields(offer: Offer): unknown;
-  body(input: Input, approvals: boolean, version: number): object;
+  body(input: Input, approvals: boolean): object;
 }
 
 const line = (name: string, label: string, hint = "", required = true) =>
@@ -115,7 +114,7 @@ const protocols: Record<Kind, Protocol> = {
       ${reviewerField(people)}
       ${timeLimit("Time limit of each step", "1 day")}
       ${needsFacts ? area("task", "Facts for the constitution", 'As JSON. For task.stakes, write {"stakes": "low"}.') : nothing}`,
-    body(input, _, version) {
+    body(input) {
       const [participants, ms] = [input.some("participants", 1), Number(input.one("time"))];
       const options = input.one("options")?.split("\n").map((option) => option.trim()).filter(Boolean);
       const reviewer = input.one("reviewer");
@@ -124,9 +123,9 @@ const protocols: Record<Kind, Protocol> = {
         task: task(input), ...(reviewer && { reviewers: [reviewer], on_rejected: "human" }),
         title: input.one("title"), question: input.one("question"), options, participants, minimum: Math.min(3, participants.length),
         windows: { collect_ms: ms, confirm_ms: ms, evidence_ms: ms, review_ms: reviewer && ms },
-        influence: version >= oneVoteSince ? "one-vote" : undefined,
+        influence: "one-vote",
         // Without it, a close debate ends with its leader even if nobody confirms that.
-        min_confirmations: version >= confirmationsSince ? Math.floor(participants.length / 2) + 1 : undefined,
+        min_confirmations: Math.floor(participants.length / 2) + 1,
       };
     },
   },
@@ -157,22 +156,10 @@ async function fetchPrincipals(): Promise<Principal[]> {
   return all;
 }
 
-/** The state-machine version from which a vote can count approvals. */
-const approvalsSince = 3;
-/** The state-machine version from which a round can bound each participant to one vote. */
-const oneVoteSince = 3;
-/** The state-machine version from which a round can require confirmations. */
-const confirmationsSince = 2;
-
-async function fetchOffer() {
-  const [people, { now: version }] = await Promise.all([fetchPrincipals(), clusterVersion()]);
-  return { people, version, countsApprovals: version >= approvalsSince };
-}
-
 /** A debate uses merit unless the constitution forbids it, which the cluster's refusal tells. */
-async function open(kind: Kind, body: object, version: number) {
+async function open(kind: Kind, body: object) {
   const send = (fields: object) => act<{ roundId?: string }>(protocols[kind].action, fields);
-  if (kind !== "deliberatic" || version < since.merit) return send(body);
+  if (kind !== "deliberatic") return send(body);
   try {
     return await send({ ...body, method: "merit", influence: undefined });
   } catch (error) {
@@ -188,11 +175,7 @@ export class NewDecisionPage extends Component {
   @state() private error: unknown;
   @state() private byMajority = false;
   @state() private needsFacts = false;
-  private offer = new Loader(this, fetchOffer);
-
-  private get approvals() {
-    return this.offer.value?.countsApprovals === true && !this.byMajority;
-  }
+  private people = new Loader(this, fetchPrincipals);
 
   private async submit(event: SubmitEvent) {
     event.preventDefault();
@@ -207,8 +190,7 @@ export class NewDecisionPage extends Component {
     const { kind } = this;
     [this.sending, this.error] = [true, undefined];
     try {
-      const version = this.offer.value?.version ?? 1;
-      const answer = await open(kind, protocols[kind].body(input, this.approvals, version), version);
+      const answer = await open(kind, protocols[kind].body(input, !this.byMajority));
       navigate(pathOf(kind, answer.result.roundId ?? answer.action_id), true);
     } catch (error) {
       this.error = error;
@@ -219,7 +201,7 @@ export class NewDecisionPage extends Component {
 
   override render() {
     return html`${pageHeader("New decision", "You sign it with this device's key, and those you name are asked at once.")}
-    ${this.offer.render(({ people, countsApprovals }) => html`<form class="card card-body new-decision" @submit=${this.submit}>
+    ${this.people.render((people) => html`<form class="card card-body new-decision" @submit=${this.submit}>
       <fieldset><legend>Kind</legend><div class="tiles">
         ${(["agora", "deliberatic", "acp", "bounce"] as const).map((kind) => html`<label>
           <input type="radio" name="kind" ?checked=${kind === this.kind} @change=${() => ([this.kind, this.error] = [kind, undefined])} />
@@ -227,7 +209,7 @@ export class NewDecisionPage extends Component {
         </label>`)}
       </div></fieldset>
       ${keyed(this.kind, protocols[this.kind].fields({
-        people, approvals: this.approvals, needsFacts: this.needsFacts, rule: countsApprovals ? this.renderRule() : nothing,
+        people, approvals: !this.byMajority, needsFacts: this.needsFacts, rule: this.renderRule(),
       }))}
       ${this.error ? errorNotice(this.error) : nothing}
       <div class="actions"><button class="primary" ?disabled=${this.sending}>Open decision</button><a class="button" href="#/decisions">Cancel</a></div>

@@ -1,11 +1,17 @@
 import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
 import type * as api from "../api/generated.js";
-import { clusterVersion } from "../api/version.js";
+import { query } from "../api/index.js";
 import { act } from "../identity/index.js";
 import { card, notice } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { FormPage } from "./enrol.js";
+
+/** The state-machine version in force, and the latest one that all voters support. */
+async function clusterVersion(): Promise<{ now: number; latest: number }> {
+  const { fsm_version: now, members } = await query<api.Filled<api.MembershipMembersResult>>("membership.members");
+  return { now, latest: Math.min(...members.filter((node) => node.role === "voter").map((node) => node.speaks ?? 1)) };
+}
 
 /** The scope upgrade: offers the latest version that the one voter supports. */
 @customElement("dd-upgrade")

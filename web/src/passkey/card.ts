@@ -2,7 +2,6 @@ import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
 import { ApiError, codeOf } from "../api/errors.js";
 import { isLoopback } from "../api/nodes.js";
-import { clusterVersion, since } from "../api/version.js";
 import { keysOf } from "../identity/devices.js";
 import { current, type Identity } from "../identity/index.js";
 import {
@@ -47,9 +46,7 @@ export class Passkeys extends FormPage {
   /** The kid whose removal awaits a second click. */
   @state() private doomed = "";
   private passkeys = watchKeys(this, async (me) => {
-    // An older cluster would refuse a passkey that a device has just made.
-    const [keys, { now: version }] = await Promise.all([keysOf(me), clusterVersion()]);
-    const all = version >= since.passkeys ? await listPasskeys(me.id) : undefined;
+    const [keys, all] = await Promise.all([keysOf(me), listPasskeys(me.id)]);
     const own = keys.find(({ kid }) => kid === me.jwk.kid);
     return { all, removesLost: me.kind === "human" && own?.scope?.includes("people") && !own.expires_ms };
   });

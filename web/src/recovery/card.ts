@@ -1,6 +1,5 @@
 import { html, nothing } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
-import { clusterVersion, since } from "../api/version.js";
 import { draftInvitation, keysOf, type Draft } from "../identity/devices.js";
 import { current, type Identity } from "../identity/index.js";
 import { persist } from "../identity/offers.js";
@@ -27,12 +26,9 @@ export class Recovery extends FormPage {
   @state() private visible = false;
   @state() private copied = false;
   @state() private kept = true;
-  @state() private hasCodes = false;
   private back = watchKeys(this, async (me) => {
-    const [keys, { now: version }] = await Promise.all([keysOf(me), clusterVersion()]);
-    const back = wayBack(me, keys);
-    this.hasCodes = version >= since.recoveryCodes;
-    if (this.begin && this.hasCodes && back && !back.own.expires_ms && !back.code) await this.make(me, back);
+    const back = wayBack(me, await keysOf(me));
+    if (this.begin && back && !back.own.expires_ms && !back.code) await this.make(me, back);
     this.begin = false;
     return back;
   });
@@ -83,9 +79,6 @@ export class Recovery extends FormPage {
   }
 
   private offer(me: Identity, back: WayBack) {
-    if (!this.hasCodes) {
-      return html`<p>This cluster is below state-machine version 4, and has no recovery codes. Add a second device instead.</p>`;
-    }
     const make = () => this.run(() => this.make(me, back));
     const made = back.code ? html`Yours was made ${ago(back.code.since_ms)}. A new one replaces it.` : nothing;
     return html`<p class="muted">A recovery code signs one browser in as you, with this one's origin and powers. ${made}</p>

@@ -1,6 +1,5 @@
 import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
-import { clusterVersion, since } from "../api/version.js";
 import { isAddress, localhostTwin } from "../identity/address.js";
 import { keysOf, principalOf } from "../identity/devices.js";
 import type { Identity } from "../identity/index.js";
@@ -14,23 +13,23 @@ import type { Tone } from "../ui/layout.js";
 import { wayBack } from "./way-back.js";
 
 interface Due {
-  /** What to get, if this browser has the person's only key. */
-  spare?: "code" | "device";
+  /** This browser has the person's only key, so they need a recovery code. */
+  spare?: boolean;
   revoke?: boolean;
   passkey?: boolean;
 }
 
 async function due(me: Identity): Promise<Due> {
-  const [person, keys, { now: version }] = await Promise.all([principalOf(me), keysOf(me), clusterVersion()]);
+  const [person, keys] = await Promise.all([principalOf(me), keysOf(me)]);
   const back = wayBack(me, keys);
   if (!back) return {};
   const { own, safe, lost } = back;
   // A primary key alone shows nothing, because a local node deletes its file. One that has made this device's link does.
   const hasKeyFile = own.issuer === person.jwk?.kid || (own.origin !== undefined && own.origin === person.origin);
-  const mayAdd = person.kind === "human" && version >= since.passkeys && (!isAddress() || localhostTwin() !== undefined);
-  const lacksPasskey = mayAdd && isOffered("passkey", me) && (await listPasskeys(me.id))?.length === 0;
+  const mayAdd = person.kind === "human" && (!isAddress() || localhostTwin() !== undefined);
+  const lacksPasskey = mayAdd && isOffered("passkey", me) && (await listPasskeys(me.id)).length === 0;
   return {
-    ...(!safe && !hasKeyFile && { spare: version >= since.recoveryCodes ? "code" : "device" }),
+    spare: !safe && !hasKeyFile,
     revoke: lost.length > 0 && isOffered("revoke", me),
     passkey: lacksPasskey && (await ifPermitted(needsPasskey(me.id))) === true,
   };
@@ -62,10 +61,9 @@ export class Reminders extends Component {
     return html`<button class="small" @click=${dismiss}>${label}</button>`;
   }
 
-  private spare(what: "code" | "device") {
+  private spare() {
     const risk = this.kept ? "Clearing its data deletes your key." : "It has not promised to keep your key, and may erase it.";
-    const action = what === "code" ? link("/devices/recovery", "Get a recovery code") : link("/devices", "Add a second device");
-    return reminder("warn", "Only this browser is signed in as you.", risk, action);
+    return reminder("warn", "Only this browser is signed in as you.", risk, link("/devices/recovery", "Get a recovery code"));
   }
 
   private revoke() {
@@ -81,6 +79,6 @@ export class Reminders extends Component {
   override render() {
     const { spare, revoke, passkey } = this.due.value ?? {};
     this.hidden = !spare && !revoke && !passkey;
-    return [spare ? this.spare(spare) : nothing, revoke ? this.revoke() : nothing, passkey ? this.passkey() : nothing];
+    return [spare ? this.spare() : nothing, revoke ? this.revoke() : nothing, passkey ? this.passkey() : nothing];
   }
 }

@@ -70,13 +70,11 @@ export class AnswerDraft {
 
   /** What an answer must say about a job, if anything. */
   private statement(job: Job): Want | undefined {
-    const { you, choices } = this.overview;
-    const saved = you.jobs[job.id];
+    const saved = this.overview.you.jobs[job.id];
     const want = this.want(job);
     // A job that is still taken is sent again, because being counted in covers the jobs of the same answer.
     if (want === "take") return this.isAsked(job) ? want : undefined;
-    // Before version 5, a room offers for every job that is not refused.
-    const offered = saved !== undefined || this.holds(job) || (!choices && !job.everybody);
+    const offered = saved !== undefined || this.holds(job);
     return offered && saved !== "refuse" ? "refuse" : undefined;
   }
 
@@ -94,7 +92,8 @@ export class AnswerDraft {
     return {
       times: Object.fromEntries(this.times.map((time) => [time.id, this.availability(time) ?? "no"])),
       jobs: Object.fromEntries(wants),
-      ...(this.overview.choices && { only_chosen: true, brings: this.brings }),
+      only_chosen: true,
+      brings: this.brings,
     };
   }
 }

@@ -67,7 +67,7 @@ function roomFor({ overview, brings }: AnswerDraft) {
 }
 
 export function companionField(draft: AnswerDraft, tap: Tap) {
-  if (!draft.overview.choices || draft.away) return nothing;
+  if (draft.away) return nothing;
   const option = (_: unknown, n: number) =>
     html`<option .selected=${n === draft.brings}>${n === 0 ? "Just me" : `Me and ${n} more`}</option>`;
   const pick = (event: Event) => tap({ brings: (event.target as HTMLSelectElement).selectedIndex });

@@ -52,11 +52,6 @@ function briefOf(question: Question, fields: FormData): object[] {
   return answered && same ? [] : [{ question_id: question.id, value }];
 }
 
-/** Before version 5, 0 hours keep a room from offering for the jobs that are added later. */
-async function declineLaterJobs(context: Context) {
-  if (!context.room.overview.choices) await post(context, "/v1/room/brief", { question_id: "hours", value: 0 });
-}
-
 @customElement("dd-room-answer")
 export class AnswerForm extends Component {
   @property({ attribute: false }) context!: Context;
@@ -84,7 +79,7 @@ export class AnswerForm extends Component {
     const { room } = this.context;
     const { you, jobs } = room.overview;
     const signs = !draft.away || organizes(room) || jobs.some((job) => draft.want(job) === "take");
-    return room.upgraded && (signs || you.counted_in);
+    return signs || you.counted_in;
   }
 
   private async send(draft: AnswerDraft, fields: FormData) {
@@ -99,13 +94,10 @@ export class AnswerForm extends Component {
     for (const brief of packQuestions(context).flatMap((question) => briefOf(question, fields))) {
       await post(context, "/v1/room/brief", brief);
     }
-    const questions = context.room.mine.brief;
-    if (questions.some(({ id, answer }) => id === "hours" && answer !== 0)) await declineLaterJobs(context);
     await call("/v1/room/answer", { token: context.seat.token, body });
     keepSeat(Object.assign(context.seat, { sharesTimes: body.share }));
     context.show("");
     scrollTo(0, 0);
-    if (questions.length === 0) await declineLaterJobs(context); // a latecomer has no questions before answering
   }
 
   override render() {

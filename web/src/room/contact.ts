@@ -20,7 +20,7 @@ export const phoneLink = (phone: string) => /^\+?[\d ()./-]+$/.test(phone) && !p
 
 export function ownPhone(context: Context) {
   const { room, panel } = context;
-  if (room.phase === "ended" || !room.upgraded) return nothing;
+  if (room.phase === "ended") return nothing;
   const phone = myself(room)?.phone ?? "";
   const label = `${phone ? "Change" : "Share"} my phone number`;
   if (panel !== "phone") return panelButton(context, "phone", label, { style: "small" });

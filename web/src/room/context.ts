@@ -44,9 +44,6 @@ export function jobsHeading(room: Room) {
   return text(words(typeof word !== "string" ? word.other : /\s.*\s|s$/.test(word) ? word : `${word}s`));
 }
 
-/** Whether people who would decide can still join. */
-export const admits = ({ room }: Context) => room.phase !== "ended" && room.plans.length === 0;
-
 export const minutes = (n: number) => duration(n * 60_000);
 
 export const since = (at: string) => (Date.parse(at) ? ago(Date.parse(at)) : nothing);

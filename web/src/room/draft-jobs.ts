@@ -7,7 +7,7 @@ import { ownTimeHint, type JobDraft, type JobEditor } from "./job-editor.js";
 import type { TimePicker } from "./time-picker.js";
 
 /** The items of a typed or pasted list. */
-export const linesOf = (text: string) =>
+const linesOf = (text: string) =>
   text.split("\n").map((line) => line.replace(/^\s*[-*•](\s|$)/, "").trim()).filter(Boolean);
 
 /** "3 mains" and "3x wash up" have three places. In "3 bottles of wine" the number is an amount. */

@@ -3,26 +3,17 @@ import { html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { text } from "../ui/text.js";
 import { field, within } from "./actions.js";
-import { linesOf, type DraftJobs } from "./draft-jobs.js";
+import "./draft-jobs.js";
+import type { DraftJobs } from "./draft-jobs.js";
 import "./draft-series.js";
 import type { Draft, Missing, Proposal } from "./draft-types.js";
 import { pickedTimes } from "./time-picker.js";
 import { addDays, endOfDay, today } from "./times.js";
-import { ownZoneNote, zoneField } from "./zone-field.js";
+import { zoneField } from "./zone-field.js";
 
 export const maxGoal = 2000;
 export const maxTitle = 60;
 export const maxPlace = 200;
-const maxNeeds = 12;
-
-export interface Setting {
-  /** Whether the pack brings the jobs, which then cannot be edited. */
-  packJobs: boolean;
-  /** Until its upgrade is finished, a cluster takes only plain jobs and a fixed number of people. */
-  upgraded: boolean;
-  /** Whether it also takes a time zone and a limit on the people. */
-  choices: boolean;
-}
 
 export const emptyProposal = (): Proposal => ({
   draft: {
@@ -31,15 +22,6 @@ export const emptyProposal = (): Proposal => ({
   },
   missing: ["people"], unused: [], suggested: null, jobs: [], place: "", open_ended: true, series: null,
 });
-
-function needsIn(fields: FormData): string[] {
-  const needs = [...new Set(linesOf(field(fields, "needs")))];
-  if (needs.length === 0) throw new Error("List at least one job.");
-  if (needs.length > maxNeeds) {
-    throw new Error(`There are ${needs.length} jobs, and a room starts with up to ${maxNeeds}. Combine some.`);
-  }
-  return needs;
-}
 
 /** The draft as the form has it. Without a deadline, the room stays open until its event has passed. */
 export function edited(draft: Draft, fields: FormData, form: HTMLFormElement): Draft {
@@ -58,7 +40,6 @@ export function edited(draft: Draft, fields: FormData, form: HTMLFormElement): D
     roles: draft.roles.map((role, i) => ({ ...role, count: Number(counts[i] || role.count) })),
     open_ended: counts.includes("") || undefined,
     limit: fields.has("limit") ? counts.reduce((sum, n) => sum + Number(n), 0) : undefined,
-    needs: fields.has("needs") ? needsIn(fields) : draft.needs,
     jobs: jobs && [...turns, ...jobs],
     deadline: fields.has("deadline") ? endOfDay(field(fields, "deadline")) : "",
   };
@@ -67,12 +48,12 @@ export function edited(draft: Draft, fields: FormData, form: HTMLFormElement): D
 const ask = ({ missing }: Proposal, part: Missing, question: string) =>
   missing.includes(part) ? html`<small class="asked">${question}</small>` : nothing;
 
-function whenFields(proposal: Proposal, { packJobs, upgraded }: Setting) {
+function whenFields(proposal: Proposal, packJobs: boolean) {
   const { draft, missing, series, minutes = 0 } = proposal;
   const deadline = html`<label>Keep the room open until
     <input name="deadline" type="date" required min=${today()} value=${draft.deadline.slice(0, 10)} /></label>`;
   if (series) {
-    return html`<dd-draft-series .series=${series} .once=${draft.times?.[0]} .offersRota=${upgraded && !packJobs}
+    return html`<dd-draft-series .series=${series} .once=${draft.times?.[0]} .offersRota=${!packJobs}
       .otherwise=${deadline}></dd-draft-series>`;
   }
   const unclear = missing.includes("time");
@@ -83,12 +64,12 @@ function whenFields(proposal: Proposal, { packJobs, upgraded }: Setting) {
       .minutes=${minutes} .otherwise=${deadline}></dd-room-time-picker>`;
 }
 
-function peopleFields({ draft, missing, open_ended }: Proposal, { upgraded }: Setting) {
+function peopleFields({ draft, missing, open_ended }: Proposal) {
   const several = draft.roles.length > 1;
-  const unknown = missing.includes("people") || (upgraded && open_ended);
+  const unknown = missing.includes("people") || open_ended;
   const guests = Math.max(0, draft.roles.findLastIndex((role) => role.count > 0));
   return html`<div class="fields-row">${draft.roles.map((role, i) => {
-    const optional = upgraded && i === guests;
+    const optional = i === guests;
     return html`<label>
       <span>People${several ? html`: ${text(role.label)}` : ", including you"}${optional ? " (optional)" : ""}</span>
       <input name="role${i}" type="number" ?required=${!optional} min=${i === 0 ? 1 : 0} max="64"
@@ -98,35 +79,29 @@ function peopleFields({ draft, missing, open_ended }: Proposal, { upgraded }: Se
   })}</div>`;
 }
 
-function jobFields(proposal: Proposal, { packJobs, upgraded }: Setting) {
-  const { draft, missing, jobs } = proposal;
+function jobFields({ draft, jobs }: Proposal, packJobs: boolean) {
   if (packJobs) {
     return html`<div><strong>Jobs</strong>
       <ul class="bullets">${draft.needs.map((need) => html`<li>${text(need)}</li>`)}</ul></div>`;
   }
-  if (upgraded) {
-    return html`<fieldset class="stack tight"><legend>Who does what (optional)</legend>
-      <dd-draft-jobs .given=${jobs}></dd-draft-jobs></fieldset>`;
-  }
-  return html`<label>Jobs, one on each line${ask(proposal, "jobs", "No jobs were found in your text. What needs doing?")}
-    <textarea name="needs" required rows=${Math.max(3, draft.needs.length + 1)}
-      .value=${missing.includes("jobs") ? "" : draft.needs.join("\n")}></textarea></label>`;
+  return html`<fieldset class="stack tight"><legend>Who does what (optional)</legend>
+    <dd-draft-jobs .given=${jobs}></dd-draft-jobs></fieldset>`;
 }
 
-/** Leaves out the defaults that a draft has for programs. */
-export function draftFields(proposal: Proposal, setting: Setting) {
+/** Leaves out the defaults that a draft has for programs. With `packJobs`, the pack's jobs cannot be edited. */
+export function draftFields(proposal: Proposal, packJobs: boolean) {
   const { draft, missing, place } = proposal;
   return html`
     <label>Title${ask(proposal, "title", "What do you call it, in a few words?")}
       <input name="title" required pattern=".*\\S.*" autocomplete="off"
         value=${missing.includes("title") ? "" : draft.title} /></label>
     <fieldset class="stack tight"><legend>When</legend>
-      ${setting.choices ? zoneField() : ownZoneNote()}${whenFields(proposal, setting)}</fieldset>
-    ${setting.upgraded ? html`<label>Place (optional)<input name="place" autocomplete="off" value=${place} />
-      <small>Everybody who has the room's link can read it.</small></label>` : nothing}
-    <div class="stack tight">${keyed(draft.pack?.name, peopleFields(proposal, setting))}
-      ${setting.choices ? html`<label class="choice">
-        <input name="limit" type="checkbox" />No more than this can come</label>` : nothing}</div>
-    ${jobFields(proposal, setting)}
+      ${zoneField()}${whenFields(proposal, packJobs)}</fieldset>
+    <label>Place (optional)<input name="place" autocomplete="off" value=${place} />
+      <small>Everybody who has the room's link can read it.</small></label>
+    <div class="stack tight">${keyed(draft.pack?.name, peopleFields(proposal))}
+      <label class="choice">
+        <input name="limit" type="checkbox" />No more than this can come</label></div>
+    ${jobFields(proposal, packJobs)}
     <label>Note for the guests (optional)<textarea name="goal" rows="2" .value=${draft.goal}></textarea></label>`;
 }

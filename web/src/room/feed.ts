@@ -96,8 +96,6 @@ export class Feed implements ReactiveController {
   private take(event: FeedEvent) {
     switch (event.type) {
       case "STATE_SNAPSHOT":
-        // During an upgrade, the page can fail over to a node that describes a room without its time.
-        if (event.snapshot.room && !event.snapshot.room.when) throw new ApiError("bad_response", "this server runs an older version", "the page reconnects by itself", {}, true);
         this.state = event.snapshot;
         this.error = undefined;
         break;

@@ -20,7 +20,7 @@ const isOnOffer = (room: Room, job: Job) => freePlaces(job).length > 0 && !isMin
 
 /** Taking a job can sign, for somebody who is counted in. */
 function wantButton(context: Context, job: Job, label: string, want: Want, style = "") {
-  const answer: Answer = { jobs: { [job.id]: want }, only_chosen: context.room.overview.choices };
+  const answer: Answer = { jobs: { [job.id]: want }, only_chosen: true };
   return signButton(context, job.id, label, "/v1/room/answer", [answer], { about: plain(jobName(job)), style });
 }
 

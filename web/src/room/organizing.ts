@@ -31,14 +31,14 @@ export function jobForm(context: Context, job?: Job) {
   const zone = job?.time ? job.time.zone : eventZone(overview);
   const eventDay = () => commonDay((when ? [when] : times).map(toRow));
   const fields = html`<dd-job-editor .job=${job && draftOf(job)} .eventDay=${eventDay}
-    .zoneField=${overview.choices || zone ? zoneField(zone) : nothing}></dd-job-editor>
+    .zoneField=${zoneField(zone)}></dd-job-editor>
     ${job?.time ? nothing : ownTimeHint}
     ${job && html`<small class="muted">With a new title or time, those who have the job are asked again.</small>`}`;
   return panelForm(context, job ? "Save the job" : "Add the job", fields, save);
 }
 
 export function ownerSteps(context: Context, job: Job) {
-  if (!organizes(context.room) || !context.room.upgraded) return nothing;
+  if (!organizes(context.room)) return nothing;
   const about = plain(job.title);
   const remove = async () => {
     if (!confirm(`Remove “${about}” from the plan, for everybody?`)) return;
@@ -72,23 +72,19 @@ export function placeForm(context: Context) {
 }
 
 /** Whether the room waits for people or answers, and the viewer can end that wait. */
-export const canPlanNow = (room: Room) =>
-  organizes(room) && (room.upgraded ? room.overview.state === "answering" : room.begin.can);
-
-export const beginRequest = (room: Room) => (room.upgraded ? { now: true } : {});
+export const canPlanNow = (room: Room) => organizes(room) && room.overview.state === "answering";
 
 export function planNow(context: Context) {
   const { room, actions } = context;
   if (!canPlanNow(room)) return nothing;
   const helped = room.model && room.begin.can && (room.open_ended || room.begin.open_seats > 0);
   const alone = room.overview.people.filter(({ answered }) => answered).length < 2;
-  const later = room.upgraded ? "The others can still answer." : "Nobody new can join after that.";
   const button = (label: string, helpers: boolean) => stepButton(context, "begin", label, "/v1/room/begin",
-    { ...beginRequest(room), helpers }, { style: helpers || alone ? "" : "primary" });
+    { now: true, helpers }, { style: helpers || alone ? "" : "primary" });
   return html`<div class="stack tight">
     ${button("Plan now", false)}${helped ? button("Plan with AI helpers too", true) : nothing}
     <small class="muted">
-      ${alone ? "So far, the plan would have only you." : "It goes on with those who have answered."} ${later}
+      ${alone ? "So far, the plan would have only you." : "It goes on with those who have answered."} The others can still answer.
       ${helped ? "AI helpers can write drafts for you. They cannot do anything in the real world." : ""}</small>
     ${actions.error("begin")}</div>`;
 }

@@ -23,8 +23,8 @@ export const isAskedOfMe = (room: Room, job: Job) => job.everybody === true && m
 
 export const takesPart = (room: Room) => room.phase !== "ended" && party(room).some(({ you }) => you);
 
-/** Latecomers and people who were left out can answer too, once the cluster is upgraded. */
-export const canAnswer = (room: Room) => takesPart(room) || (room.phase !== "ended" && room.upgraded && !!myself(room));
+/** Latecomers and people who were left out can answer too. */
+export const canAnswer = (room: Room) => takesPart(room) || (room.phase !== "ended" && !!myself(room));
 
 export const organizes = (room: Room) => room.phase !== "ended" && me(room)?.owner === true;
 

@@ -85,8 +85,6 @@ export interface Overview {
   jobs: Job[];
   notes: string[];
   you: You;
-  /** The cluster has state-machine version 5. */
-  choices?: boolean;
   /** The most people who can come, and how many more fit. */
   limit?: number;
   free?: number;

@@ -10,7 +10,7 @@ import { Actions } from "./actions.js";
 import { isAnswering, owesAnswer } from "./answer.js";
 import { statusOf } from "./api.js";
 import { meaningOf, otherAsks } from "./consent.js";
-import { admits, fold, nameOf, type Context, type Panel } from "./context.js";
+import { fold, nameOf, type Context, type Panel } from "./context.js";
 import { details } from "./details.js";
 import { devices } from "./devices.js";
 import { ended, forgetButton, housekeeping } from "./ending.js";
@@ -80,19 +80,13 @@ export class RoomPage extends Component {
       return html`${header}${notice("warn", "This link no longer opens the room",
         "You have left or were removed, the organizer has made you a new link, or the room ended a while ago. Ask the organizer.")}${forgetButton(seat)}`;
     }
-    // During an upgrade, the page can fail over to a node of an earlier release.
-    if (state?.room && !state.room.overview) {
-      return html`${header}${notice("warn", "This server has an older version of the room",
-        html`<a href=${seatLink(seat, connection().origin)}>Open the room at that server</a>, or reload the page.`)}`;
-    }
     if (state?.room) return this.renderRoom({ room: state.room, state, seat, actions, panel, show, armed: this.settle.armed, door: narrow.matches ? "compact" : "wide" });
     return html`${header}${error ? errorNotice(error) : nothing}${loading("Opening the room…")}`;
   }
 
   private renderRoom(context: Context) {
     const { room } = context;
-    const canInvite = organizes(room) && (room.upgraded || admits(context));
-    const share = canInvite ? html`<dd-room-share .context=${context}></dd-room-share>` : undefined;
+    const share = organizes(room) ? html`<dd-room-share .context=${context}></dd-room-share>` : undefined;
     const inviting = room.begin.can && (room.open_ended || room.begin.open_seats > 0);
     const wayBack = html`<dd-room-return .context=${context} @saved=${this.redraw}></dd-room-return>`;
     // Nobody can make the organizer a new link, so theirs stays near the top until they save it or planning begins.

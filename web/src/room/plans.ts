@@ -26,12 +26,12 @@ function changes(context: Context) {
   const { jobs, place } = room.overview;
   const charter = room.mine.asks.filter(({ kind }) => kind === "charter");
   const forOwner = [
-    room.overview.choices ? panelButton(context, "title", "Correct the title") : nothing,
-    room.overview.choices ? panelButton(context, "note", "Change the note for the guests") : nothing,
+    panelButton(context, "title", "Correct the title"),
+    panelButton(context, "note", "Change the note for the guests"),
     panelButton(context, "times", "Change the date"),
-    room.upgraded ? panelButton(context, "place", place ? "Change the place" : "Set the place") : nothing,
+    panelButton(context, "place", place ? "Change the place" : "Set the place"),
     panelButton(context, "new job", "Add a job"),
-    room.overview.choices ? panelButton(context, "limit", "Limit how many can come") : nothing,
+    panelButton(context, "limit", "Limit how many can come"),
   ];
   const forGuest = html`${charter.length > 0 ? answerButton(context, "plan", "Count me out", charter, false) : nothing}
     <p class="muted">For another date or a new job, ask ${text(ownerName(room))} in the chat.</p>`;

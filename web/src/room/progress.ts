@@ -22,13 +22,13 @@ function hints(room: Room): string[] {
   const { brief_closes = "" } = room.mine;
   const due = Date.parse(brief_closes);
   const limited = state === "answering" && due > Date.now() && due < Date.parse(room.closes);
-  const later = room.upgraded ? " The others can still answer after that." : "";
   const jobs = jobsOf(room);
   const doubted = jobs.filter(({ recheck }) => recheck).length;
   const idle = !waitsForMe(room);
   const stuck = idle && state !== "answering" && people.some(({ awaited }) => awaited);
   return [
-    limited && `On ${timeOf(brief_closes)}, the room goes on with those who have answered.${later}`,
+    limited && `On ${timeOf(brief_closes)}, the room goes on with those who have answered. `
+      + "The others can still answer after that.",
     doubted > 0 && `${count(doubted, "job needs", "jobs need")} checking for the new date.`,
     doubted === 0 && jobs.length > 0 && jobs.every(({ status }) => status === "done") && "Every job is done.",
     stuck && organizes(room) && "No reply? Under People, you can go on without somebody.",

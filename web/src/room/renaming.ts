@@ -5,8 +5,7 @@ import { panelButton, panelForm, post, type Context } from "./context.js";
 import type { Member } from "./types.js";
 
 export function renameButton(context: Context, member?: Member) {
-  const { overview, phase } = context.room;
-  if (member?.kind !== "person" || !overview.choices || phase === "ended") return nothing;
+  if (member?.kind !== "person" || context.room.phase === "ended") return nothing;
   const label = member.you ? "Correct my name" : "Correct the name";
   return panelButton(context, `name ${member.seat}`, label, { style: member.you ? "small" : "" });
 }

@@ -38,11 +38,10 @@ export class Share extends Component {
 
   override render() {
     const { context } = this;
-    const until = context.room.upgraded ? "the event is over" : "there is a plan";
     return this.door.render(({ code, link }) => html`<div class="stack tight">
       ${linkField("Link to the room", reachable(link), "primary")}${loopbackWarning(reachable(link))}
       <small class="muted">Anybody with this link or the code <strong class="short-code">${code}</strong> can join,
-        until ${until}.</small>
+        until the event is over.</small>
       <details><summary>More ways to invite, and a QR code</summary><div class="stack tight">
         ${qrCode(reachable(link), "QR code of the room's link")}
         ${this.personal ? linkField("Link for one person", reachable(this.personal)) : nothing}${context.actions.error("invite")}

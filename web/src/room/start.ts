@@ -23,7 +23,7 @@ const findAccess = () => callHome("/v1/genesis/draft", { body: { goal: "" } }).t
   return status === 404 ? "off" : status === 401 || status === 403 ? "admin" : "open";
 });
 
-interface Offer { packs: Pack[]; upgraded?: boolean; choices?: boolean }
+interface Offer { packs: Pack[] }
 
 interface Started { coalition_id: string; host_key: Key; owner: { participant: string; token: string } }
 
@@ -81,7 +81,7 @@ export class Start extends Component {
     }));
   }
 
-  private renderForm(access: Access, { packs, upgraded = false, choices = false }: Offer) {
+  private renderForm(access: Access, { packs }: Offer) {
     const { proposal, actions, readings } = this;
     const { draft } = proposal;
     const packJobs = packs.some((pack) => usesPack(draft, pack) && pack.needs.length > 0);
@@ -92,7 +92,7 @@ export class Start extends Component {
         .examples=${packs.flatMap((pack) => pack.examples.slice(0, 1)).slice(0, 3)}></dd-room-sentence>
       <form id="new-room" class="stack" @submit=${submit}>
         ${this.renderPacks(proposal)}${actions.error("draft")}
-        ${keyed(readings, draftFields(proposal, { packJobs, upgraded, choices }))}
+        ${keyed(readings, draftFields(proposal, packJobs))}
         <label>Your name<input name="name" required maxlength="40" autocomplete="given-name" /></label>
         ${actions.error("start")}
         <div class="actions"><button class="primary" ?disabled=${actions.busy("start") || actions.busy("draft")}>

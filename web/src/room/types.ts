@@ -55,8 +55,6 @@ export interface Room {
   overview: Overview;
   open_ended: boolean;
   may_mint: boolean;
-  /** False below state-machine version 4, which lacks late answers, places, and signing for people. */
-  upgraded: boolean;
   phase: Phase;
   title: string;
   goal: string;

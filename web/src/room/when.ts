@@ -4,14 +4,14 @@ import { notice } from "../ui/layout.js";
 import { text } from "../ui/text.js";
 import { isAnswering } from "./answer.js";
 import { actionButton, panelButton, panelForm, post, type Context } from "./context.js";
-import { beginRequest, canPlanNow } from "./organizing.js";
+import { canPlanNow } from "./organizing.js";
 import { organizes, ownerName, slotsOf } from "./outline.js";
 import type { Time } from "./overview-types.js";
 import { eventZone } from "./overview-words.js";
 import { pollTable } from "./overview.js";
 import { pickedTimes } from "./time-picker.js";
 import { timeInWords } from "./times.js";
-import { ownZoneNote, zoneField } from "./zone-field.js";
+import { zoneField } from "./zone-field.js";
 
 /** Picking a time also closes the poll. */
 function pickButton(context: Context, time: Time) {
@@ -20,7 +20,7 @@ function pickButton(context: Context, time: Time) {
   if (time.id === when?.id && state !== "choosing") return nothing;
   const pick = async () => {
     await post(context, "/v1/room/times", { choose: time.id });
-    if (room.upgraded && canPlanNow(room)) await post(context, "/v1/room/begin", beginRequest(room));
+    if (canPlanNow(room)) await post(context, "/v1/room/begin", { now: true });
   };
   return actionButton(context, "times", "Pick", pick, { style: "small", about: timeInWords(time) });
 }
@@ -30,7 +30,7 @@ export function dateForm(context: Context) {
   const zone = eventZone(overview);
   const fields = html`<dd-room-time-picker .given=${slotsOf(context.room).map((slot) => ({ ...slot, zone }))}>
     </dd-room-time-picker>
-    ${overview.choices || zone ? zoneField(zone) : ownZoneNote()}
+    ${zoneField(zone)}
     <p class="muted">Everybody is asked about a new time. Their answers about the others stay.</p>`;
   return panelForm(context, "Save the date", fields, (_, form) =>
     post(context, "/v1/room/times", { times: pickedTimes(form) }));

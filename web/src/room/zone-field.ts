@@ -18,9 +18,6 @@ export const zoneField = (given?: string) => html`<label>In the time zone of
   <select name="zone">${guard([given], () => options(knownZone(given) ?? zoneName()))}</select>
   <small>Choose where it takes place. Guests elsewhere also see their own time.</small></label>`;
 
-/** Stands in for the field until the cluster's upgrade is finished. */
-export const ownZoneNote = () => html`<small class="muted">In your time zone, ${labelOf(zoneName())}.</small>`;
-
 /** Undefined if the element's form has no such field. */
 export const chosenZone = (element: Element) =>
   element.closest("form")?.querySelector<HTMLSelectElement>("[name=zone]")?.value;

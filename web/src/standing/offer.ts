@@ -38,7 +38,7 @@ function breadthFields(offer: StandingApproval, extent: Extent, change: (to: Ext
   </fieldset>`;
 }
 
-/** Below state-machine version 4 an offer has no parts, and can only be accepted whole. */
+/** An offer that was made before state-machine version 4 has no parts, and can only be accepted whole. */
 function scopeFields(offer: StandingApproval, extent: Extent, change: (to: Extent) => void) {
   const scopes = proposed(offer, extent);
   if (!offer.parts || scopes.length < 2) return scopeList({ ...offer, scopes });

@@ -36,7 +36,7 @@ export interface StandingPage {
   next?: string;
 }
 
-/** The offer or the standing approval of a decision. It is absent if there is none, or if the cluster is too old to have any. */
+/** The offer or the standing approval of a decision. It is absent if there is none, or if the node refuses it. */
 export async function fetchStanding(gate: string, subject: string): Promise<StandingApproval | undefined> {
   try {
     return (await query<StandingPage>("gate.standing", { gate, subject })).standing[0];

@@ -3,7 +3,6 @@ import { html, nothing } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
 import { query } from "../api/index.js";
 import { outsideAddress } from "../api/nodes.js";
-import { since } from "../api/version.js";
 import { act } from "../identity/index.js";
 import { Live } from "../live.js";
 import { allWebhooks, type Webhook } from "../notify/webhooks.js";
@@ -91,10 +90,6 @@ export class Chat extends FormPage {
   }
 
   private form(directory: Directory) {
-    if (directory.version < since.teamChannels) {
-      return notice("neutral", "A team's channel needs state-machine version 5",
-        html`An operator switches to it with <code>deliberd upgrade 5</code>.`);
-    }
     if (!directory.lead) return whoConnects(directory);
     const offered = this.offer.get("url") ?? "";
     const check = notice("warn", "Connect only if you have created this webhook yourself",

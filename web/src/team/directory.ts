@@ -1,7 +1,6 @@
 // The principals, grants and records of the cluster. A few queries read them, however many people there are.
 import type * as api from "../api/generated.js";
 import { ApiError, query, type LogEvent, type Principal, type SecondaryKey } from "../api/index.js";
-import { clusterVersion } from "../api/version.js";
 import { current, whySignedOut, type Identity } from "../identity/index.js";
 import { encloses, groupsOf, type DomainView, type Group, type Rule } from "./records.js";
 
@@ -46,7 +45,7 @@ export async function needsPasskey(id: string) {
 
 export const fetchKeys = async (id: string) => (await query<{ keys: SecondaryKey[] }>("registry.keys", { id })).keys;
 
-/** A read that the cluster may refuse, because of who asks or of its version. */
+/** A read that the cluster may refuse, because of who asks. */
 export const ifPermitted = <T>(read: Promise<T>) =>
   read.catch((error: unknown) => {
     if (error instanceof ApiError && !error.transient) return undefined;
@@ -63,8 +62,6 @@ interface Contents {
   me: Identity;
   /** This browser has the scope people. */
   lead: boolean;
-  /** The cluster's state-machine version. */
-  version: number;
   principals: Principal[];
   grants: Grant[];
   domains: Domain[];
@@ -73,7 +70,6 @@ interface Contents {
 export class Directory {
   readonly me: Identity;
   readonly lead: boolean;
-  readonly version: number;
   readonly domains: Domain[];
   /** Those who are not revoked, by id. */
   readonly active: Principal[];
@@ -81,8 +77,8 @@ export class Directory {
   readonly #grants: Map<string, Grant[]>;
   readonly #agents: Map<string, Principal[]>;
 
-  constructor({ me, lead, version, principals, grants, domains }: Contents) {
-    [this.me, this.lead, this.version, this.domains] = [me, lead, version, domains];
+  constructor({ me, lead, principals, grants, domains }: Contents) {
+    [this.me, this.lead, this.domains] = [me, lead, domains];
     this.active = principals.filter((one) => one.active);
     this.#byId = new Map(principals.map((one) => [one.id, one]));
     this.#grants = Map.groupBy(grants, (grant) => grant.principal);
@@ -92,15 +88,14 @@ export class Directory {
   static async fetch(): Promise<Directory> {
     const me = current();
     if (!me) throw whySignedOut();
-    const [keys, { now: version }, principals, grants, domains] = await Promise.all([
+    const [keys, principals, grants, domains] = await Promise.all([
       fetchKeys(me.id),
-      clusterVersion(),
       listAll<Principal>("registry.list", "principals"),
       listAll<Grant>("registry.grants", "grants"),
       fetchDomains(),
     ]);
     const lead = keys.some((key) => key.kid === me.jwk.kid && key.scope?.includes("people"));
-    return new Directory({ me, lead, version, principals, grants, domains });
+    return new Directory({ me, lead, principals, grants, domains });
   }
 
   get(id: string) {

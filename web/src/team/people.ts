@@ -22,7 +22,7 @@ const pageRows = 50;
 export function keyBadges(directory: Directory, one: Principal) {
   if (!one.active) return badge("Removed", "bad");
   const { device = 0, invitation = 0, passkey = 0 } = one.key_counts ?? {};
-  const keyless = directory.version >= 4 && !one.jwk && device === 0;
+  const keyless = !one.jwk && device === 0;
   return [
     one.id === directory.me.id ? badge("You", "accent") : nothing,
     one.scopes?.includes("people") ? badge("Manages people", "accent") : nothing,
@@ -58,7 +58,7 @@ export class People extends Component {
   private agent(directory: Directory, agent: Principal, report: Report | undefined) {
     return html`<div class="row tight">
       ${personLink(directory, agent.id)}${keyBadges(directory, agent)}
-      ${reportLine(directory, report, readsActivity(directory, agent) && directory.version >= 4)}
+      ${reportLine(directory, report, readsActivity(directory, agent))}
     </div>`;
   }
 

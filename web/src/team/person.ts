@@ -26,7 +26,7 @@ async function fetchPerson(id: string) {
   const one = directory.get(id);
   if (!one?.active) return { directory, reports, one, keys: [], passkeys: [] };
   const holders = [id, ...directory.agentsOf(id).map((agent) => agent.id)];
-  const [keys, passkeys = []] = await Promise.all([Promise.all(holders.map(fetchKeys)), listPasskeys(id)]);
+  const [keys, passkeys] = await Promise.all([Promise.all(holders.map(fetchKeys)), listPasskeys(id)]);
   return { directory, reports, one, keys: keys.flat(), passkeys };
 }
 
@@ -60,7 +60,7 @@ export class Person extends FormPage {
   }
 
   private agent(directory: Directory, agent: Principal, report: Report | undefined) {
-    const readable = readsActivity(directory, agent) && directory.version >= 4;
+    const readable = readsActivity(directory, agent);
     const lost = report?.missing ? badge(`${count(report.missing, "call")} missing`, "warn") : nothing;
     return html`<li>
       <div>
@@ -123,7 +123,7 @@ export class Person extends FormPage {
 
   private actions(directory: Directory, one: Principal) {
     if (one.kind !== "human") return undefined;
-    const activity = readsActivity(directory, one) && directory.version >= 4 ? activityLink("owner", one.id, "") : nothing;
+    const activity = readsActivity(directory, one) ? activityLink("owner", one.id, "") : nothing;
     if (!directory.manages(one) || isService(one)) return activity;
     const makeLink = async () => void (this.link = await signInLink(directory.me, one.id));
     const remove = () => (this.doomed = { id: one.id, name: fullName(directory, one.id) });

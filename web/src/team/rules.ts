@@ -9,7 +9,7 @@ import { Loader } from "../ui/loader.js";
 import { changesDirectory, Directory, type Domain } from "./directory.js";
 import { field } from "./grants.js";
 import { encloses, recordPath } from "./records.js";
-import { approvers, changers, conditions, needsVersion4, recordLink } from "./wording.js";
+import { approvers, changers, conditions, recordLink } from "./wording.js";
 
 export function domainBadges({ version, record, reset }: Domain) {
   return [
@@ -50,7 +50,6 @@ export class Rules extends Component {
   }
 
   private view(directory: Directory) {
-    if (directory.version < 4) return needsVersion4("Rules");
     if (directory.domains.length === 0) {
       return html`<div class="card">${emptyState("rules", "No rules yet", html`Grants alone decide, and
         <a href="#/people">People</a> shows them.

@@ -111,13 +111,8 @@ export function grantSentence({ pattern, authority }: Grant) {
   return html`May approve ${place(pattern)}${weight < 1 ? `, with authority ${authority}` : ""}`;
 }
 
-export const needsVersion4 = (what: string) =>
-  notice("neutral", `${what} need state-machine version 4`,
-    html`An operator switches to it with <code>deliberd upgrade 4</code>.`);
-
 /** Tells somebody without the controls whom to ask. */
 export function whoManages(directory: Directory, operator: string) {
-  if (directory.version < 4) return needsVersion4("Changes to people in the console");
   const leads = directory.leadsOf(operator).map((one) => one.id);
   const { id, operator: mine } = directory.me;
   const command = `deliberd console --person ${id} --scope people --as ${operator}`;

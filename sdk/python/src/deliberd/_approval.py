@@ -5,11 +5,9 @@ from __future__ import annotations
 import math
 import re
 import time
-from contextlib import suppress
 
 from . import _pending
 from ._arguments import Described
-from ._ask import NoRequestsError, load_if_supported
 from ._canonical import hash_of
 from ._decision import Decision, Result, check_result
 from ._errors import InputError
@@ -17,12 +15,10 @@ from ._hold import Attempt, tell
 from ._once import time_of
 from ._proof import Json
 from ._question import Question, describe_call, key_of
-from ._recognize import is_in_doubt
 from ._record import OVERRIDING
 from ._request import Tracked, report_request
 from ._rule import Rule, Seconds, seconds, terms_of
 from ._session import Session
-from ._values.read import FormerReader
 
 
 async def approve(
@@ -35,19 +31,8 @@ async def approve(
     described, server = describe_call(session, tool, arguments, rule), rule.get("server", session.identity.id)
     if call_id is None:
         return await obtain(session, described, rule, id=id, wait=wait)
-    former = described.former_forms()
-    if described.held or "instance" in described.arguments.get("$types", {}).values():
-        with suppress(Exception):  # release 0.5.0 has then failed too, or has left no request that could be found
-            whole = describe_call(session, tool, arguments, rule, reading=FormerReader)
-            former = [whole, *whole.former_forms()]
-    for form in former:
-        id = lenient_id(call_id, form, server)
-        if await load_if_supported(session, id):
-            break
-    else:
-        described = described.with_state()
-        id = lenient_id(call_id, described, server)
-    return await obtain(session, described, rule, id=id, lenient=True, renew=True, wait=wait)
+    described = described.with_state()
+    return await obtain(session, described, rule, id=lenient_id(call_id, described, server), lenient=True, wait=wait)
 
 
 async def obtain(
@@ -57,41 +42,32 @@ async def obtain(
     *,
     id: str | None = None,
     lenient: bool = False,
-    renew: bool = False,
     wait: Seconds | None = None,
-    consume: bool = True,
 ) -> Decision:
     """Asks for the approval of a call, waits for the decision, and starts the call if it is approved.
 
-    Without `consume` it starts nothing, and the decision permits nothing. `lenient` is for an id from `lenient_id`:
-    the call is asked again if its rule has changed, and works in a cluster that is too old for requests. With `renew`,
-    a used id asks again after the rule's timeout. An adapter never sets that, because frameworks replay old calls.
+    `lenient` is for an id from `lenient_id`: the call is asked again if its rule has changed, and a used id asks again
+    after the rule's timeout.
     """
     limit = math.inf if wait is None else seconds("wait", wait)
     question = Question(session, described, rule)
     if id is None:
         call = f"{session.identity.cluster} {question.me} {question.key}"
         attempt = Attempt(Question(session, _pending.as_asked(call, described), rule))
-        decision = await attempt.decide(limit, consume=consume)
+        decision = await attempt.decide(limit)
         _pending.forget(call, described)
         return decision
-    try:
-        request = await Tracked.open(question, id)
-    except NoRequestsError:
-        if not lenient:
-            raise
-        return await Attempt(question, id).decide(limit, consume=consume)
-    question = Question(session, described, rule)  # the first may have taken on a form that shows more
-    in_doubt = request.fields.unused and is_in_doubt(described, request.record.call["arguments"])
-    if in_doubt or (renew and _has_expired(request, question.terms["timeoutMs"])):
+    request = await Tracked.open(question, id)
+    question = Question(session, described, rule)  # the first may have taken on the form of the recorded call
+    if lenient and _has_expired(request, question.terms["timeoutMs"]):
         request = await request.ask_again(question)
-    decision = await request.wait(limit, release=consume)
+    await request.wait(limit)
     if lenient and is_outdated(request):
         request = await request.ask_again(question)
-        decision = await request.wait(limit, release=consume)
+        await request.wait(limit)
     if request.shortfall and not request.fields.result:
         raise request.shortfall
-    return await request.start() if consume else decision
+    return await request.start()
 
 
 def _has_expired(request: Tracked, timeout_ms: int) -> bool:

@@ -64,7 +64,6 @@ def describe(
     ignore: Collection[str] = (),
     fixed: Mapping[str, Any] | None = None,
     unbound: Collection[str] = (),
-    reading: type[Reader] = Reader,
 ) -> Described:
     """Describes a call, or raises InputError.
 
@@ -77,7 +76,7 @@ def describe(
     """
     if not all(isinstance(name, str) and name for name in (tool, server)):
         raise InputError("malformed", "tool and server are not both strings", "correct the call")
-    reader, state, by_id = reading(converter, exact), State(converter), False
+    reader, state, by_id = Reader(converter, exact), State(converter), False
     fields = _read_arguments(reader, arguments)
     if function is not None:
         receiver = function.receiver if receiver is ABSENT else receiver
@@ -98,20 +97,14 @@ def describe(
         state.add_unnamed(unnamed)
     key = Key(identity._secrets_key, server, tool)
     writer = Writer(key, secrets, exact)
-    shown = _written(fields, writer)
-    former = [_written(fields, Writer(key, secrets, exact, name)) for name in sorted(reader.secret_names)]
+    written, types = writer.call(fields, plain=("$function", "$self", "$context", "$thread"))
+    shown = json.loads(canonical(written | ({"$types": types} if types else {})))
     subject = f"{tool} ({function.name})" if function else tool
     _warn(subject, _UNBOUND, {*unbound, *reader.unbound, *state.unbound})
     _warn(subject, _QUIET, {name for name in reader.quiet if not Names(secrets).match(name.rpartition(".")[2])})
     unseen, held = hash_of(writer.unseen) if writer.unseen else "", state.hashes(key, function.code if function else "")
     alias = _alias(fields["$self"], Writer(key, secrets, exact)) if by_id else None
-    return Described(tool, shown, unseen, held=held, receiver_by_id=by_id, receiver_alias=alias, former_arguments=former)
-
-
-def _written(fields: dict[str, Form], writer: Writer) -> dict[str, Any]:
-    shown, types = writer.call(fields, plain=("$function", "$self", "$context", "$thread"))
-    arguments: dict[str, Any] = json.loads(canonical(shown | ({"$types": types} if types else {})))
-    return arguments
+    return Described(tool, shown, unseen, held=held, receiver_by_id=by_id, receiver_alias=alias)
 
 
 def _alias(receiver: Form, writer: Writer) -> Written | None:

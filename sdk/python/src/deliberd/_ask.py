@@ -6,42 +6,20 @@ from contextlib import suppress
 from typing import Any
 
 from ._canonical import canonical, hash_of
-from ._cluster_version import REQUESTS, predates
 from ._errors import RefusedError
 from ._events import log
 from ._identity import ulid
 from ._proof import Json
 from ._question import EARLIER, Question, without_history
 from ._record import Fields, Record, call_ulid, load, prove
-from ._session import Session
-
-
-class NoRequestsError(RefusedError):
-    """The cluster is too old for requests."""
 
 
 async def find_or_ask(question: Question, request_id: str) -> Record:
     """A repeat writes nothing. Raises RefusedError if the id is that of another call."""
-    try:
-        record = await load(question.session, request_id) or await ask(question, request_id, [])
-    except RefusedError as error:
-        if not await predates(question.session, REQUESTS, error):
-            raise
-        message = "a request with an id needs state-machine version 4, and the cluster is below it"
-        raise NoRequestsError("unknown_kind", message, "upgrade every node, or leave out the id") from error
+    record = await load(question.session, request_id) or await ask(question, request_id, [])
     question.recognize(record.call, record.fields.key)
     check_same_call(question, record)
     return record
-
-
-async def load_if_supported(session: Session, request_id: str) -> Record | None:
-    """A cluster that is too old for requests has none."""
-    try:
-        return await load(session, request_id)
-    except RefusedError as error:
-        if await predates(session, REQUESTS, error):
-            return None
-        raise
 
 
 async def ask(question: Question, request_id: str, earlier: list[dict[str, Any]]) -> Record:
@@ -66,8 +44,8 @@ async def ask(question: Question, request_id: str, earlier: list[dict[str, Any]]
 
 async def _propose(question: Question, call: dict[str, Any], request: dict[str, Any]) -> Record:
     body = question.terms | {"action": call, "request": request}
-    async with question.proposing():
-        subject = (await question.session.act("agora.propose", body, verify=True)).result["roundId"]
+    await question.check_rule()
+    subject = (await question.session.act("agora.propose", body, verify=True)).result["roundId"]
     log.info("%s waits for approval as %s", call["tool"], subject)
     fields = Fields(
         **request,
@@ -75,7 +53,6 @@ async def _propose(question: Question, call: dict[str, Any], request: dict[str, 
         call_sha256=hash_of(call),
         terms_sha256=question.terms_sha256,
         status="pending",
-        since=0,
         earlier=call["arguments"].get(EARLIER, []),
     )
     return Record(fields, call, None)

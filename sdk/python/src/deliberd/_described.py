@@ -33,18 +33,12 @@ class Described:
     """Whether $self has at most an id, and does not come from a converter."""
     receiver_alias: Written | None = field(default=None, compare=False, repr=False)
     """$self with its id hidden if it is shown, and the reverse. It is only compared."""
-    former_arguments: Sequence[Json] = field(default=(), compare=False, repr=False)
-    """`arguments` as release 0.5.0 may have shown them, which bound only the secret in a wrapper. They are only compared."""
 
     @property
     def state(self) -> str:
         """Empty, or one hash of all that has no name."""
         states = [[at, state] for at, (_, state) in enumerate(self.held) if state]
         return hash_of(states) if states else ""
-
-    def former_forms(self) -> list[Described]:
-        """The call with each of its `former_arguments`."""
-        return [replace(self, arguments={name: former[name] for name in self.arguments}) for former in self.former_arguments]
 
     def with_state(self) -> Described:
         """The call without an id, which only objects in this state can continue."""

@@ -5,13 +5,12 @@ from __future__ import annotations
 import itertools
 import time
 from collections.abc import Callable
-from contextlib import aclosing, suppress
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
 from ._errors import DeliberdError, RefusedError, reading
-from ._events import messages
-from ._proof import Json, Verified
+from ._proof import Verified
 from ._session import Session
 
 SEARCH_TIME = 5  # seconds for which one node's events are searched
@@ -23,8 +22,6 @@ class Sought:
     type: str
     subject: str
     stamp_ms: int
-    since: int
-    """An index of the log before the event."""
     fits: Callable[[Any], bool]
     """Whether this is the data of the event."""
     call_sha256: str | None = None
@@ -51,7 +48,7 @@ async def find(session: Session, sought: Sought) -> Verified | None:
     if sought.is_shown_by(found):
         return found
     for node in session.by_reliability():
-        with suppress(DeliberdError, TimeoutError):
+        with suppress(DeliberdError):
             if chosen := await _choose(session, node, sought):
                 return chosen
         session.state.failed[node] = time.monotonic()
@@ -61,14 +58,10 @@ async def find(session: Session, sought: Sought) -> Verified | None:
 async def _choose(session: Session, node: str, sought: Sought) -> Verified | None:
     """Goes through the events that have the timestamp. This also reaches archived ones."""
     selector = sought.selector | ({"call_sha256": sought.call_sha256} if sought.call_sha256 else {})
+    verifier = await session.verifier()
     deadline, last = time.monotonic() + SEARCH_TIME, -1
     for skip in itertools.count():
-        try:
-            found = await _prove_at(session, node, selector | {"skip": skip})
-        except RefusedError as error:
-            if skip or error.code != "malformed":
-                raise
-            return await _search(session, node, sought)
+        found = verifier.verify(await session.ask(node, "node.proof", selector | {"skip": skip}, 3))
         if sought.is_shown_by(found):
             return found
         event = found.event
@@ -76,25 +69,3 @@ async def _choose(session: Session, node: str, sought: Sought) -> Verified | Non
             break
         last = event["index"]
     return None
-
-
-async def _search(session: Session, node: str, sought: Sought) -> Verified | None:
-    """Nodes of release 0.4.0 cannot choose among events, so this reads their stream, which lacks the archived ones."""
-
-    async def first_index() -> int | None:
-        params = {"subject": sought.subject, "since": str(sought.since)}
-        async with aclosing(messages(session, node, params, SEARCH_TIME)) as stream:
-            async for index, event in stream:
-                with reading("an event"):
-                    if event and event.type == sought.type and sought.fits(event.data):
-                        return index
-        return None
-
-    index = await session.transport.within(SEARCH_TIME, first_index())
-    found = None if index is None else await _prove_at(session, node, {"leaf": index})
-    return found if found and sought.is_shown_by(found) else None
-
-
-async def _prove_at(session: Session, node: str, selector: Json) -> Verified:
-    verifier = await session.verifier()
-    return verifier.verify(await session.ask(node, "node.proof", selector, 3))

@@ -10,12 +10,10 @@ from collections.abc import AsyncGenerator, Collection
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
-from ._cluster_version import ANSWER_HASHES, predates
 from ._errors import InputError, RefusedError, UnavailableError
 from ._events import log
-from ._identity import ulid
 from ._proof import Json
-from ._seen import Seen, downgraded
+from ._seen import Seen
 from ._session import POLL_MS, Answer, Session
 from ._transport import finish
 from ._typing import Unpack
@@ -82,8 +80,9 @@ class _Request:
         fixed = {FORMS[protocol][1]: self.subject}
         if kind == "deliberatic.confirm":  # bound to the outcome that the agent has seen
             fixed |= {name: self.context[name] for name in ("winner", "outcome_hash") if name in self.context}
+        hashes = self._seen.fields(kind, {**body, **fixed}) if self._seen else {}
         try:
-            answer = await self._send(kind, {**body, **fixed})
+            answer = await self._session.act(kind, {**body, **fixed, **hashes})
         except RefusedError as error:
             if error.outcome_unknown:  # a second answer could count too
                 raise
@@ -98,17 +97,6 @@ class _Request:
             return None
         self._answered, self.missed = True, None
         return answer
-
-    async def _send(self, kind: str, body: Json) -> Answer[Any]:
-        """Signs the hashes too, unless the cluster is too old for them."""
-        named = self._seen.fields(kind, body) if self._seen else {}
-        try:
-            return await self._session.act(kind, {**body, **named})
-        except RefusedError as error:
-            if not named or not await predates(self._session, ANSWER_HASHES, error):
-                raise
-        log.warning("the answer to %r names no call, because the cluster is below state-machine version 4", self.subject)
-        return await self._session.submit(self._session.identity.sign(kind, body, downgraded(ulid())))
 
 
 class Request(_Request):

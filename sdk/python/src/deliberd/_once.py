@@ -11,9 +11,9 @@ _PROCESS = secrets.token_hex(16)
 _spent: dict[str, object] = {}
 
 
-def bound_key(parts: list[object], call_id: str | None) -> str:
-    """The key of a hold. Without a call id, no other process has the same."""
-    return hash_of([*parts, call_id, f"{_PROCESS} {os.getpid()}" if call_id is None else ""])
+def bound_key(parts: list[object]) -> str:
+    """The key of a hold. No other process has the same."""
+    return hash_of([*parts, f"{_PROCESS} {os.getpid()}"])
 
 
 def bound_id(key: str, ulid: str) -> str:

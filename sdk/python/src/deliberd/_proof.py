@@ -2,7 +2,6 @@
 
 import copy
 import json
-import re
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
@@ -57,9 +56,6 @@ class Verifier:
                 if not signature or not signed_by(operator["jwk"]["x"], "deliberd-genesis", canonical(signed), signature):
                     code = "bad_signature" if signature else "genesis_unsigned"
                     raise ProofError(code, f"{operator['id']} has not signed this genesis", "get the genesis file from an operator")
-            marked = re.match("fsm-version-([0-9]{1,10})_", genesis["nonce"])
-            self.first_version: int = max(int(marked[1]), 1) if marked else 1
-            """The state-machine version at which the cluster has started."""
             self._restores = genesis.get("restores", [])
             self._head = {"cluster": self.cluster} | ({"genesis": genesis} if self._restores else {})
             self._links: dict[int, Json] = {}  # by the epoch that each opens

@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
 from typing import Any
 
 from ._arguments import Described, describe, scope_of
 from ._canonical import canonical, hash_of, sha256
-from ._cluster_version import LAPSING, predates
 from ._errors import InputError, PendingError, RefusedError
 from ._expected import Requirement
 from ._proof import Json
@@ -33,8 +30,6 @@ class Question:
         self.call: dict[str, Any] = {"type": "tool_call", **names, "arguments": described.arguments}
         self.key = key_of(described, names["server"])
         self.described = described
-        self.is_partly_bound = False
-        """Whether `recognize` has taken on a form that binds only the secret of a wrapper."""
         may_vary = rule.get("may_vary")
         self.scope = scope_of(described, True if may_vary is None else may_vary) if offers_standing(rule) else None
         # The cluster checks neither of these two, so a release could end the only round that can meet them.
@@ -47,11 +42,8 @@ class Question:
             return
         ours, handles = (key_of(Described(call["tool"], asked, unseen), server) for unseen in (self.unseen, ""))
         corrected = key == handles and EARLIER in call["arguments"]
-        for form in self.described, *self.described.former_forms():
-            if is_same_call(form, asked, same_unseen=key == ours, corrected=corrected):
-                self.call["arguments"], self.key = asked, key
-                self.is_partly_bound = form is not self.described
-                return
+        if is_same_call(self.described, asked, same_unseen=key == ours, corrected=corrected):
+            self.call["arguments"], self.key = asked, key
 
     def requirement(self, call_sha256: str) -> Requirement:
         return requirement_of(self.rule, self.terms, call_sha256)
@@ -72,21 +64,9 @@ class Question:
         except RefusedError:
             return False
 
-    @asynccontextmanager
-    async def proposing(self) -> AsyncIterator[None]:
-        """Surrounds the proposal, and says why if the cluster cannot follow the rule."""
-        await self._check_rule()
-        try:
-            yield
-        except RefusedError as error:
-            if "startWithinMs" not in self.terms or not await predates(self.session, LAPSING, error):
-                raise
-            message = "start_within needs state-machine version 5, and the cluster is below it"
-            raise RefusedError("unknown_kind", message, "upgrade every node, or leave out start_within") from error
-
     async def check_approvers(self) -> None:
         """Refuses a rule that the registry shows nobody could meet. One node's word is not enough for that."""
-        await self._check_rule()
+        await self.check_rule()
         canvass, fix = self.session.canvass, "correct the rule; the request is unchanged"
         voters, domain = set(self.terms.get("voters", ())), self.terms.get("domain")
         for name in sorted(voters.union(self.terms.get("vetoers", ()))):
@@ -99,7 +79,7 @@ class Question:
         if domain and not any(await canvass("registry.list", holder, lambda found: bool(found["principals"]))):
             raise RefusedError("invalid_proposal", f"nobody holds a grant in {domain}", fix)
 
-    async def _check_rule(self) -> None:
+    async def check_rule(self) -> None:
         """Nobody is asked for an approval that could not meet the required rule."""
         required, domain = self.requirement("0" * 64), self.terms.get("domain")
         if not required.domain:

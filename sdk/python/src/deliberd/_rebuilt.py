@@ -35,7 +35,8 @@ _WRONG_TYPE = (AttributeError, KeyError, TypeError)
 def recorded_rule(policy: Policy | None, record: Record, supplied: Json) -> Rule | None:
     """The rule for a call in the log. Raises InputError (missing_value) if the policy needs what that does not have.
 
-    Release 0.5.0 has given a policy JSON. One that needs that shows it: it cannot use the types, or knows a text.
+    A policy that is written for JSON gets that instead. It is recognized because it fails on the types, or because it
+    finds a value equal to a string.
     """
     if not callable(policy):
         return policy

@@ -29,7 +29,6 @@ class Fields:
     call_sha256: str
     terms_sha256: str
     status: Status
-    since: int
     require: dict[str, Any] = field(default_factory=dict)
     result: Result | None = None
     lapsed: Lapse | None = None
@@ -47,7 +46,7 @@ class Fields:
             texts = fields.id, fields.key, fields.subject, fields.call_sha256, fields.terms_sha256
             if not (
                 all(isinstance(text, str) for text in texts)
-                and all(type(number) is int for number in (fields.since, fields.decided_ms, fields.changed_ms, fields.started_ms))
+                and all(type(number) is int for number in (fields.decided_ms, fields.changed_ms, fields.started_ms))
                 and (type(fields.require), type(fields.earlier)) == (dict, list)
                 and type(fields.finished) is type(fields.restored) is bool
                 and fields.status in get_args(Status)
@@ -169,8 +168,8 @@ async def _ending(session: Session, fields: Fields) -> Ending:
                 raise
         else:
             if fields.status not in OVERRIDING or is_about(session, end, fields.call_sha256):
-                return await explain(session, end, fields.call_sha256, fields.since)
-    return await prove_use(session, fields.subject, fields.since, fields.decided_ms, fields.call_sha256)
+                return await explain(session, end, fields.call_sha256)
+    return await prove_use(session, fields.subject, fields.decided_ms, fields.call_sha256)
 
 
 async def _resolved_at(session: Session, fields: Fields) -> int:
@@ -186,7 +185,7 @@ async def _prove_change(session: Session, fields: Fields) -> None:
     def is_it(data: Any) -> bool:
         return all(data.get(name) == getattr(fields, name) for name in ("call_sha256", "status", "result", "lapsed"))
 
-    sought = Sought("gate.changed", fields.subject, fields.changed_ms, fields.since, is_it, fields.call_sha256)
+    sought = Sought("gate.changed", fields.subject, fields.changed_ms, is_it, fields.call_sha256)
     if not await find(session, sought):
         raise _false(fields.id, f"has the status {fields.status} and the result {fields.result}, which no node proves")
 

@@ -46,10 +46,7 @@ class Tracked:
 
     @classmethod
     async def open(cls, question: Question, request_id: str) -> Tracked:
-        request = cls(question.session, await find_or_ask(question, check_id(request_id)), question.rule, question)
-        if question.is_partly_bound and request.fields.unused:  # its approval may be for another call
-            return await request.ask_again(Question(question.session, question.described, question.rule))
-        return request
+        return cls(question.session, await find_or_ask(question, check_id(request_id)), question.rule, question)
 
     @classmethod
     async def get(cls, session: Session, request_id: str, policy: Policy | None = None) -> Tracked:
@@ -128,19 +125,18 @@ class Tracked:
             raise not_found(self.fields.id)
         self._adopt(record)
 
-    async def wait(self, wait: float, *, release: bool = True) -> Decision:
-        """Raises PendingError after `wait` seconds. With `release`, a new standing approval can decide the request."""
+    async def wait(self, wait: float) -> Decision:
+        """Raises PendingError after `wait` seconds. A new standing approval can decide the request."""
         deadline = time.monotonic() + wait
 
         async def look() -> bool | None:
-            if release:
-                await self._release()
+            await self._release()
             await self.refresh()
             return True if self.decision is not None or self.fields.subject != subject else None
 
         while self.decision is None:  # again if another process asks again
             subject = self.fields.subject
-            topics = topics_of(subject, release and bool(self.question and self.question.releasable))
+            topics = topics_of(subject, bool(self.question and self.question.releasable))
             if not await wait_for(self.session, topics, look, deadline - time.monotonic()):
                 raise undecided(subject, self.fields.id)
         return self.decision

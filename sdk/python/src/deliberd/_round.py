@@ -79,7 +79,7 @@ def is_about(session: Session, end: Verified, call_sha256: str) -> bool:
         return (approval["requester"], approval["call_sha256"]) == (session.identity.id, call_sha256)
 
 
-async def explain(session: Session, end: Verified, call_sha256: str, since: int) -> Ending:
+async def explain(session: Session, end: Verified, call_sha256: str) -> Ending:
     """Adds the call and the reasons to the end of a round, which lists who has answered."""
     if not is_about(session, end, call_sha256):
         raise _other_call()
@@ -87,10 +87,10 @@ async def explain(session: Session, end: Verified, call_sha256: str, since: int)
     call, outcome = await read_call(session, subject, call_sha256), data["resolution"]["outcome"]
     if outcome == "approved" and not data["approval"]["approved"]:  # a quorum can be met by votes that are no approvals
         outcome = "rejected"
-    return Ending(call, end, outcome, await _reasons(session, subject, since, data))
+    return Ending(call, end, outcome, await _reasons(session, subject, data))
 
 
-async def _reasons(session: Session, subject: str, since: int, resolved: Json) -> list[Reason]:
+async def _reasons(session: Session, subject: str, resolved: Json) -> list[Reason]:
     """The proven number of votes limits how many answers a node can make this look for."""
     approved_by, stated = resolved["approval"]["approved_by"] or [], _stated_reasons(resolved)
     answers = [(each["agentId"], each["kind"]) for each in resolved.get("dissent") or ()]
@@ -110,7 +110,7 @@ async def _reasons(session: Session, subject: str, since: int, resolved: Json) -
     claims = await read_round(session, subject, claim) if unexplained or votes > len(approved_by) else []
     reasons = []
     for cast in answers + sorted({cast for stamps in claims for cast in stamps} - unexplained):
-        reason = stated[cast] if cast in stated else await _reason(session, subject, since, cast, claims)
+        reason = stated[cast] if cast in stated else await _reason(session, subject, cast, claims)
         if reason is not None or cast in answers:
             reasons.append(Reason(*cast, reason or ""))
     return reasons
@@ -130,14 +130,14 @@ def _stamps(view: Json) -> dict[Cast, int]:
     return votes | {(str(veto["agentId"]), "veto"): int(veto["castAt"]) for veto in view["vetoes"] or ()}
 
 
-async def _reason(session: Session, subject: str, since: int, cast: Cast, claims: list[dict[Cast, int]]) -> str | None:
+async def _reason(session: Session, subject: str, cast: Cast, claims: list[dict[Cast, int]]) -> str | None:
     def is_it(data: Any) -> bool:
         return (data["agentId"], data.get("choice", "veto")) == cast
 
     kind = "agora.vetoed" if cast[1] == "veto" else "agora.voted"
     for stamp_ms in {stamps[cast] for stamps in claims if cast in stamps}:
         with suppress(ProofError):
-            if found := await find(session, Sought(kind, subject, stamp_ms, since, is_it)):
+            if found := await find(session, Sought(kind, subject, stamp_ms, is_it)):
                 return str(data_of(found).get("reason", ""))
     return None
 
@@ -154,20 +154,20 @@ async def prove_terms(session: Session, ending: Ending) -> Json | None:
     with suppress(RefusedError):
         for stamp_ms in await read_round(session, subject, lambda view: int(view["proposal"]["createdAt"])):
             with suppress(ProofError):
-                if found := await find(session, Sought("agora.proposed", subject, stamp_ms, 0, is_it)):
+                if found := await find(session, Sought("agora.proposed", subject, stamp_ms, is_it)):
                     return dict(data_of(found))
     return None
 
 
 async def prove_use(
-    session: Session, subject: str, since: int, stamp_ms: int, call_sha256: str, call: dict[str, Any] | None = None
+    session: Session, subject: str, stamp_ms: int, call_sha256: str, call: dict[str, Any] | None = None
 ) -> Ending:
     """Proves that the standing approval `subject` has covered a call. The event has the call if that is small."""
 
     def is_it(data: Any) -> bool:
         return (data["approval"]["requester"], data["approval"]["call_sha256"]) == (session.identity.id, call_sha256)
 
-    use = await find(session, Sought("gate.used", subject, stamp_ms, since, is_it, call_sha256))
+    use = await find(session, Sought("gate.used", subject, stamp_ms, is_it, call_sha256))
     if not use:
         raise ProofError("unproven", f"no node proves the use of the standing approval {subject}", "make the call again")
     with reading("the use of a standing approval"):

@@ -5,13 +5,7 @@ from typing import Any
 from ._canonical import hash_of
 from ._proof import Json
 
-DOWNGRADE_MARK = "BEF0REV4"
 ANSWERS = ("agora.vote", "acp.respond", "acp.resolve", "deliberatic.confirm", "deliberatic.review")
-
-
-def downgraded(action_id: str) -> str:
-    """Marks the id of an answer that lacks its hashes, so that a cluster that would have taken them refuses it."""
-    return action_id[: -len(DOWNGRADE_MARK)] + DOWNGRADE_MARK
 
 
 class Seen:

@@ -25,7 +25,6 @@ from ._settings import Settings
 from ._transport import Transport
 
 if TYPE_CHECKING:
-    from ._round import Ending
     from ._watch import Watcher
 
 T = TypeVar("T")
@@ -39,7 +38,7 @@ TRANSIENT = (
 # The codes that another node may not repeat.
 OF_ONE_NODE = ("bad_answer", "internal", "wrong_cluster", "wrong_host")
 MAX_RESPONSE = 64 << 20
-SILENCE = 20  # seconds after which a connection counts as dead. A node of release 0.4.0 sends a heartbeat every 15 s.
+SILENCE = 20  # seconds after which a connection counts as dead. A node sends a heartbeat every 5 s.
 DOWNLOAD_TIME = 600  # seconds for a response that keeps arriving, if there is no other node to ask
 LONGEST_HINT = 5  # seconds for which one node can make a call wait, if there are others to ask
 POLL_MS = 5000  # one long poll at most, so that neither a proxy nor this client takes the connection for dead
@@ -74,7 +73,6 @@ class State:
     guarded: dict[str, set[str]] = field(default_factory=dict)  # the names of the guarded functions, by tool
     failed: dict[str, float] = field(default_factory=dict)  # when each node has last failed, or been of no use
     doubt: bool = False  # too few nodes have confirmed a query
-    uses: dict[str, tuple[float, Ending]] = field(default_factory=dict)  # of standing approvals, by hold
     watchers: dict[int, Watcher] = field(default_factory=dict)  # by process id
 
     generation: ClassVar[int] = 0
@@ -238,7 +236,7 @@ class Session:
             return Answer(kept.get("result"), action_id, kept["seq"], kept["stamp"], proven.proof)
 
     async def _look_up(self, write: Write, verifier: Verifier | None, node: str, limit: float, error: Any) -> Answer[Any] | RefusedError:
-        """Replaces a refusal with the response that the state keeps. Nodes of release 0.4.0 prove that only when asked."""
+        """Replaces a refusal with the response that the state keeps. It asks for the proof if the refusal has none."""
         told, action_id = refusal(node, error), write.action["id"]
         if not isinstance(told, RefusedError) or not (write.verifies or write.in_doubt):
             raise told

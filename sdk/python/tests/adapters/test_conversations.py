@@ -2,7 +2,6 @@
 
 import asyncio
 import copy
-import json
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from uuid import UUID
@@ -379,23 +378,6 @@ def test_an_agent_that_is_used_as_a_tool_pauses_and_resumes_its_caller(cluster, 
     assert [call.subject for call in outer.waiting()] == [request.subject for request in waiting(cluster)]
     answer(cluster)
     assert outer.run(inner.approvals.resume) == {"x": '{"a": "paid 7"}'}
-
-
-@only(OpenAIAgents)
-def test_a_state_without_the_adapters_notes_is_asked_for_once(cluster, make):
-    agent = make(pause=True)
-    assert agent.start() == PAUSED
-    answer(cluster, "no")
-    state = json.loads(agent.saved.read_text())
-    state["context"]["approvals"].clear()  # as release 0.4.0 has saved it
-
-    def resume_it():
-        agent.saved.write_text(json.dumps(state))
-        return agent.resume()
-
-    assert (resume_it(), resume_it()) == (PAUSED, PAUSED)
-    answer(cluster)
-    assert resume_it() == {"a": "paid 7"} and "its result is: ran" in resume_it()["a"]
 
 
 @only(PydanticAI)

@@ -57,7 +57,7 @@ def test_an_ordinary_value_has_a_readable_form(expression: str, value: Any, type
     assert call.get("$types", {}) == {"/x" + at: kind for at, kind in types.items()}
 
 
-def test_plain_json_is_described_as_in_release_0_4_0() -> None:
+def test_plain_json_is_described_without_types() -> None:
     arguments = {"b": [1.0, -0.0, 0.5, 1e21], "a": {"z": (1, 2), "y": None}}
     described = describe(IDENTITY, "pay", arguments, server="shop")
     assert (described.arguments, described.unseen) == ({"a": {"y": None, "z": [1, 2]}, "b": [1, 0, 0.5, 1e21]}, "")

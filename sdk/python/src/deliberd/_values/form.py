@@ -35,8 +35,6 @@ class Form:
     hidden: bool = False
     wrapper: str = ""
     """The type that has marked the value as secret. Unlike `kind`, it is published."""
-    texts: dict[str, Form] = field(default_factory=dict)
-    """Of a wrapper with several attributes: those that may be its secret, which is all that release 0.5.0 has bound."""
     care: Care | None = None
     """Applies from here down; None keeps the parent's, and OBJECT a greater one."""
     free: bool = False

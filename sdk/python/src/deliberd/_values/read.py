@@ -89,8 +89,6 @@ class Reader:
         """What the forms leave out."""
         self.quiet: list[str] = []
         """The fields that are hidden only because they have repr=False."""
-        self.secret_names: set[str] = set()
-        """The names in the `texts` of the forms."""
 
     def argument(self, value: object) -> Form:
         """Raises TooLarge."""
@@ -199,7 +197,7 @@ class Reader:
         if issubclass(cls, type):
             return Form(name_of(value), "class", self._class_state(value), care=Care.NONE)
         if is_row(cls):
-            return self._row(value)
+            return self._live(value)
         if is_model(cls):
             return self._model(value)
         for base in cls.__mro__:
@@ -220,9 +218,6 @@ class Reader:
             return self._native(value)
         return self._object(value)
 
-    def _row(self, row: object) -> Form:
-        return self._live(row)
-
     def _function(self, function: Any) -> Form:
         self.unnamed.append(Unnamed(function))
         return Form(Parts(function).name, "function", care=Care.NONE)
@@ -239,10 +234,6 @@ class Reader:
             form = self._native(value) if has_native_state(type(value)) else self._object(value)
         wrapper = "Secret" if type(value) is Secret else name_of(type(value))
         form.hidden, form.wrapper = True, f"{wrapper}({form.wrapper})" if form.wrapper else wrapper
-        if len(stored) > 1:
-            texts = self._each({name: item for name, item in fields_of(value).items() if type(item) in (str, bytes)})
-            form.texts = {name: dataclasses.replace(text, hidden=True, wrapper=wrapper) for name, text in texts.items()}
-            self.secret_names.update(texts)
         return form
 
     def _member(self, member: enum.Enum) -> Form:
@@ -504,22 +495,6 @@ def digest_of(value: object, converter: Converter | None) -> str:
     """A short text for an object's content. It has no key, so it must never be published."""
     form = Form([content_of(value, converter)], hidden=True)
     return str(Writer(Key(b"", "", ""), (), exact=True).write(form).json)
-
-
-class FormerReader(Reader):
-    """Reads rows and functions wholly, as release 0.5.0 did. That finds its requests, and is never published."""
-
-    def _row(self, row: object) -> Form:
-        return self._live(row) if hasattr(type(row), "__mapper__") else self._attributes(row)
-
-    def _function(self, function: Any) -> Form:
-        parts = Parts(function)
-        held = {name: value for _, values in parts.captured(defaults=True) for name, value in values.items()}
-        held |= {} if parts.receiver is ABSENT else {"(self)": parts.receiver}
-        return Form(parts.name, "function", self._each(held), care=Care.NONE)
-
-    def _live(self, value: object, *, unread: bool = False) -> Form:
-        raise LookupError("0.5.0 has named this object at random, so no other process could find its call")
 
 
 def _public(value: object, kinds: tuple[type, ...]) -> dict[str, Any]:

@@ -27,9 +27,8 @@ def pointer(name: str) -> str:
 
 
 class Writer:
-    def __init__(self, key: Key, secrets: Collection[str], exact: bool, secret_name: str | None = None) -> None:
-        """With `secret_name`, a wrapper of a secret is written as only that attribute."""
-        self._key, self._secrets, self._exact, self._secret_name = key, secrets, exact, secret_name
+    def __init__(self, key: Key, secrets: Collection[str], exact: bool) -> None:
+        self._key, self._secrets, self._exact = key, secrets, exact
         self._named, self._suspected = Names(secrets), Names([*secrets, *CREDENTIALS])
         self._in_secret = False
         self._seen: dict[int, int] = {}
@@ -46,8 +45,6 @@ class Writer:
 
     def write(self, form: Form, path: Path = (), care: Care = Care.NONE, named: bool = False) -> Written:
         """`named` says that the value's name is a secret's."""
-        if self._secret_name is not None:
-            form = form.texts.get(self._secret_name, form)
         if form.care is not None:
             care = max(care, form.care) if form.care is Care.OBJECT else form.care
         if self._in_secret:

@@ -10,9 +10,8 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from typing import Any, Literal, TypeVar
 
-from .._approval import is_outdated, obtain, report
+from .._approval import is_outdated, report
 from .._arguments import own_arguments
-from .._ask import NoRequestsError
 from .._decision import Decision, approving
 from .._errors import InputError, NotApprovedError, PendingError, RefusedError
 from .._events import log
@@ -109,9 +108,6 @@ class Guarded:
             question = self._question(rule)
             try:
                 request = await Tracked.open(question, self.call.id)
-            except NoRequestsError:
-                await self._hold(rule, start)
-                return True
             except RefusedError as error:
                 if error.code == "other_call":  # another worker has asked first
                     return False
@@ -202,15 +198,6 @@ class Guarded:
             raise undecided(request.fields.subject, request.fields.id)
         await self.session.transport.sleep(min(max(delay, 1), 5))
         return False
-
-    async def _hold(self, rule: Rule, start: bool) -> None:
-        """Gets the approval from a cluster that is too old for requests."""
-        described = describe_tool_call(self.setup, self.session, self.call, rule)
-        wait = 0 if self.setup.pause else None
-        decision = await obtain(self.session, described, rule, id=self.call.id, lenient=True, wait=wait, consume=start)
-        if not decision:
-            raise Refusal(_explain(decision))
-        self._approval = decision
 
     async def _refusal(self, request: Tracked, note: str = "") -> Refusal:
         """`Client.decided` finishes the refused request of a paused run, after the program has saved the run."""

@@ -6,10 +6,8 @@ import json
 from typing import Any
 from uuid import uuid4
 
-from agents import RunContextWrapper, RunState
+from agents import RunContextWrapper
 from agents.run_context import _ApprovalRecord
-
-from .._canonical import sha256
 
 _KEY = "deliberd notes"  # no tool's name has a space
 
@@ -34,12 +32,6 @@ class Notes:
     def name_run(self) -> None:
         if "run" not in self._read():
             self._write(run=f"run_{uuid4().hex[:20]}")
-
-    def name_saved_run(self, state: RunState[Any, Any]) -> None:
-        """A state that release 0.4.0 has saved has no id. Each worker that loads it must derive the same one."""
-        if "run" not in self._read():
-            saved = json.dumps(state.to_json(context_serializer=lambda _: {}), sort_keys=True, default=str)
-            self._write(run=f"run_{sha256(saved.encode()).hex()[:20]}")
 
     def add(self, waiting: dict[str, Any]) -> None:
         self._write(waiting=self.waiting | {waiting["call_id"]: waiting})

@@ -83,8 +83,7 @@ class Guard:
     async def _is_enabled(self, wrapper: RunContextWrapper[Any], agent: Any) -> bool:
         """The framework asks this before each response, so it also closes the requests of calls that it has answered itself."""
         notes, invocations = Notes(wrapper), wrapper._tool_invocations
-        if not invocations:  # the run is new
-            notes.name_run()
+        notes.name_run()  # before any pause, so that all workers that load the state share the id
         for call_id, waiting in notes.waiting.items():
             if waiting["tool"] == self.name and call_id in invocations and invocations[call_id].completed:
                 notes.remove(call_id)

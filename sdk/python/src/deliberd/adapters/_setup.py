@@ -10,12 +10,11 @@ from dataclasses import replace
 from typing import Any
 
 from .._arguments import Call
-from .._ask import load_if_supported
 from .._client import AsyncClient, Client
 from .._decision import Decision
 from .._errors import DeliberdError, InputError
 from .._events import log
-from .._record import Record
+from .._record import Record, load
 from .._request import Tracked
 from .._rule import Policy, Rule, Seconds, seconds, terms_of
 from .._session import Session
@@ -117,7 +116,7 @@ class _Unjudged(Tracked):
 
 
 async def find(session: Session, request_id: str) -> Tracked | None:
-    record = await load_if_supported(session, request_id)
+    record = await load(session, request_id)
     return _Unjudged(session, record, None) if record else None
 
 

@@ -32,13 +32,13 @@ class Approvals(Adapter):
         """The calls for which a run has paused, from its result or its state."""
         state = paused if isinstance(paused, RunState) else paused.to_state()
         return waiting_in(
-            Notes(_owner(state, item)[1]).waiting.get(item.call_id or "") for item in state.get_interruptions()
+            Notes(_context_of(state, item)).waiting.get(item.call_id or "") for item in state.get_interruptions()
         )
 
     async def resume(self, state: _State) -> _State:
         """Releases the interruptions whose requests are decided, and returns the state for `Runner.run`. The others pause again."""
         for item in state.get_interruptions():
-            owner, wrapper = _owner(state, item)
+            wrapper = _context_of(state, item)
             call_id, guard = item.call_id or "", guard_of(item)
             if not guard and (waiting := Notes(wrapper).waiting.get(call_id)):
                 await self._setup.abandon(self._setup.concurrent, waiting["id"])
@@ -50,14 +50,13 @@ class Approvals(Adapter):
                 is False
             ):
                 continue  # the program has rejected the call itself
-            Notes(wrapper).name_saved_run(owner)
             if not await guard.still_waits(wrapper, call_id, item.arguments):
                 state.approve(item)
         return state
 
 
-def _owner(state: RunState[Any, Any], item: ToolApprovalItem) -> tuple[RunState[Any, Any], RunContextWrapper[Any]]:
-    """The run that has made a call, which is a nested one if an agent is used as a tool, and its context."""
+def _context_of(state: RunState[Any, Any], item: ToolApprovalItem) -> RunContextWrapper[Any]:
+    """The context of the run that has made a call, which is a nested run if an agent is used as a tool."""
     nested = state._find_nested_approval_state(item)
     owner = nested[0] if nested else state
-    return owner, owner._context or RunContextWrapper(None)
+    return owner._context or RunContextWrapper(None)

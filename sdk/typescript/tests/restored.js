@@ -1,9 +1,9 @@
-// Clusters that `deliberd dev` cannot start: one at an earlier state-machine version, and one that is restored.
+// A restored cluster, which `deliberd dev` cannot start.
 import { execFile, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -47,28 +47,7 @@ async function site(t) {
     stop = () => node.kill("SIGKILL") && closed;
     await run("status", "--wait", "1m");
   };
-  return { dir, http, peers, run, serve };
-}
-
-/** A cluster at state-machine version 3, with the agents program, kim and lee. */
-export async function version3(t) {
-  const { dir, http, peers, run, serve } = await site(t);
-  await run("agent", "new", "a");
-  writeFileSync(join(dir, "founder.json"), await run("genesis", "founder", "--as", "a", "--listen", peers));
-  const nonce = `fsm-version-3_${"A".repeat(22)}`;
-  await run("genesis", "new", "founder.json", "--name", "Old", "--out", "old.json", "--nonce", nonce);
-  await run("genesis", "sign", "old.json", "--as", "a");
-  await run("init", "--genesis", "old.json", "--as", "a", "--http", http);
-  await serve();
-  await Promise.all(
-    ["program", "kim", "lee"].map(async (name) => {
-      await run("agent", "new", name);
-      await run("agent", "register", name, "--as", "a");
-    }),
-  );
-  const identityOf = (name) => join(dir, "keys", `${name}.json`);
-  const own = [`http://${http}`];
-  return { nodes: own, run, client: (name = "program", nodes = own) => new Client({ nodes, identity: identityOf(name) }) };
+  return { http, peers, run, serve };
 }
 
 /** Restores a backup of `cluster` elsewhere. The identities program, kim and lee move to the restored cluster. */

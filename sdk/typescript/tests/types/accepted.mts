@@ -1,4 +1,4 @@
-// Correct uses of the types of 0.4.0, which must keep compiling.
+// Correct uses that the types must accept.
 import type { AgoraVoteParams, Client, LogEvent, Request } from "deliberd";
 
 export async function answer(request: Request, kind: string, loose: object, record: Record<string, unknown>) {

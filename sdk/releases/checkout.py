@@ -1,4 +1,4 @@
-"""A copy of both SDKs, from a release or from the working tree, that can list its names and run programs."""
+"""A copy of both SDKs that can list its names and run programs."""
 
 from __future__ import annotations
 
@@ -17,12 +17,6 @@ NODE_MODULES = ROOT / "sdk/typescript/node_modules"
 LANGUAGES = ["python", "typescript"]
 
 
-def releases() -> list[Path]:
-    """The directories of the frozen releases, oldest first."""
-    found = [file.parent for file in HERE.glob("*/commit")]
-    return sorted(found, key=lambda release: [int(number) for number in release.name.split(".")])
-
-
 def run(*command: str | Path, cwd: Path, env: dict[str, str] | None = None) -> str:
     done = subprocess.run(command, cwd=cwd, env=os.environ | (env or {}), capture_output=True, text=True, check=False)
     if done.returncode:
@@ -31,17 +25,14 @@ def run(*command: str | Path, cwd: Path, env: dict[str, str] | None = None) -> s
 
 
 class Checkout:
-    def __init__(self, directory: Path, commit: str | None = None) -> None:
-        """Copies the SDKs of a commit, or else of the working tree, into an empty directory."""
+    def __init__(self, directory: Path, repository: Path = ROOT) -> None:
+        """Copies the SDKs of a repository's working tree into an empty directory."""
         if not NODE_MODULES.is_dir():
             raise RuntimeError("the TypeScript compiler is missing: run `npm ci --ignore-scripts` in sdk/typescript")
         self.python, self.typescript = directory / "python", directory / "typescript"
-        if commit:
-            _extract(commit, directory)
-        else:
-            built = shutil.ignore_patterns("node_modules", "dist", "__pycache__", ".*")
-            for language in LANGUAGES:
-                shutil.copytree(ROOT / "sdk" / language, directory / language, ignore=built)
+        built = shutil.ignore_patterns("node_modules", "dist", "__pycache__", ".*")
+        for language in LANGUAGES:
+            shutil.copytree(repository / "sdk" / language, directory / language, ignore=built)
         (self.typescript / "node_modules").symlink_to(NODE_MODULES)
 
     def names(self, language: str) -> str:
@@ -63,12 +54,3 @@ class Checkout:
         options = ["--ignoreConfig", "--strict", "--skipLibCheck", "--target", "es2023", "--module", "nodenext", "--types", "node"]
         run(NODE_MODULES / ".bin/tsc", *options, copy.name, cwd=self.typescript)
         return run("node", copy.with_suffix(".mjs"), cwd=self.typescript)
-
-
-def _extract(commit: str, directory: Path) -> None:
-    archive = directory / "sdk.tar"
-    try:
-        run("git", "archive", "--output", archive, f"{commit}:sdk", *LANGUAGES, cwd=ROOT)
-    except RuntimeError as error:
-        raise RuntimeError(f"cannot read the SDKs of {commit}; in a shallow clone, run `git fetch --unshallow`") from error
-    run("tar", "-xf", archive, cwd=directory)

@@ -79,6 +79,8 @@ class Package:
                 yield from self.members(path, module, node).values()
             case ast.Assign(value=ast.Call(func=ast.Name("TypedDict"), args=[_, ast.Dict(keys, values)])):
                 yield from self.typed_dict(path, module, {ast.literal_eval(k): v for k, v in zip(keys, values, strict=True) if k})
+            case ast.AnnAssign(annotation=ast.Name("TypeAlias"), value=ast.Name(name)) if found := self.resolve(module, name):
+                yield from self.declaration(path, *found)
             case ast.AnnAssign(annotation=ast.Name("TypeAlias"), value=value):
                 yield Name(path, "output", types=self.alternatives(module, value))
             case _:
@@ -164,8 +166,12 @@ class Package:
                 return frozenset(alternative for value in values for alternative in self.alternatives(module, value))
             case ast.Subscript(ast.Name("list" | "Sequence" as container), item):
                 return frozenset(f"{container}[{alternative}]" for alternative in self.alternatives(module, item))
+            case ast.Subscript(ast.Name("dict" | "Mapping" as container), ast.Tuple([key, value])):
+                return frozenset(f"{container}[{ast.unparse(key)}, {each}]" for each in self.alternatives(module, value))
             case ast.Name(name):
                 match self.resolve(module, name):
+                    case ("deliberd.types", _):  # any of its names can be written here, and each is listed with the fields
+                        return frozenset({"{}"})
                     case (str(origin), ast.Assign(value=ast.Subscript() | ast.BinOp() as aliased)):
                         return self.alternatives(origin, aliased)
         return frozenset({ast.unparse(annotation)})

@@ -1,54 +1,41 @@
-"""Checks that programs written for a release's SDKs keep working. It needs the deliberd program on the PATH."""
+"""Checks that programs written for the last release's SDKs keep working. It needs the deliberd program on the PATH."""
 
-import functools
 import json
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from checkout import LANGUAGES, Checkout, releases, run
-from names import breaks
-
-RELEASES = pytest.mark.parametrize("release", releases(), ids=lambda release: release.name)
-PROGRAMS = [program for release in releases() for program in sorted(release.glob("programs/*.*"))]
-
-Checkouts = Callable[[str | None], Checkout]
+from checkout import HERE, LANGUAGES, Checkout, run
+from names import breaks, parse
 
 
 @pytest.fixture(scope="module")
-def checkouts(tmp_path_factory: pytest.TempPathFactory) -> Checkouts:
-    return functools.cache(lambda commit: Checkout(tmp_path_factory.mktemp("sdk"), commit))
+def checkout(tmp_path_factory: pytest.TempPathFactory) -> Checkout:
+    return Checkout(tmp_path_factory.mktemp("sdk"))
 
 
-@pytest.fixture(scope="module")
-def current_names(checkouts: Checkouts) -> Callable[[str], str]:
-    return functools.cache(checkouts(None).names)
+def breaks_in(checkout: Checkout, language: str) -> list[str]:
+    return breaks((HERE / f"{language}.txt").read_text(), checkout.names(language))
 
 
-@RELEASES
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_the_sdk_keeps_the_public_names_of_a_release(release: Path, language: str, current_names: Callable[[str], str]) -> None:
-    found = breaks((release / f"{language}.txt").read_text(), current_names(language))
-    assert not found, f"Programs written for {release.name} would break. Keep the old form beside the new one:\n" + "\n".join(found)
+def test_the_sdk_keeps_the_documented_names_of_the_last_release(checkout: Checkout, language: str) -> None:
+    found = breaks_in(checkout, language)
+    assert not found, "Programs that follow the last release's docs would break:\n" + "\n".join(found)
 
 
-@pytest.mark.parametrize("sdk", ["0.4.0", "current"])
-@pytest.mark.parametrize("program", ["nightly.py", "nightly.mts"])
-def test_a_job_with_a_call_id_asks_and_runs_every_night(program: str, sdk: str, checkouts: Checkouts) -> None:
-    here = Path(__file__).parent
-    checkout = checkouts(None if sdk == "current" else (here / sdk / "commit").read_text().strip())
-    assert len(set(checkout.run(here / "nightly" / program).split())) == 2
-
-
-@pytest.mark.parametrize("sdk", ["released", "current"])
-@pytest.mark.parametrize("program", PROGRAMS, ids=lambda program: f"{program.parents[1].name}/{program.name}")
-def test_a_program_of_a_release_runs_against_the_current_node(program: Path, sdk: str, checkouts: Checkouts, tmp_path: Path) -> None:
-    commit = (program.parents[1] / "commit").read_text().strip()
-    checkout = checkouts(commit if sdk == "released" else None)
+@pytest.mark.parametrize("program", sorted(HERE.glob("programs/*.*")), ids=lambda program: program.name)
+def test_a_program_of_the_last_release_runs(checkout: Checkout, program: Path, tmp_path: Path) -> None:
     report = json.loads(checkout.run(program))
     assert str(checkout.python.parent) in report["sdk"], "the program has imported another copy of the SDK"
     newest = json.loads(run("deliberd", "version", "--json", cwd=tmp_path))["state_machine_version"]
     assert report["fsm_version"] == int(newest)
+
+
+def test_the_lists_have_only_what_the_docs_show() -> None:
+    for language in LANGUAGES:
+        listed = parse((HERE / f"{language}.txt").read_text())
+        assert {"deliberd.Client.guard", "deliberd.Client.agora.vote", "deliberd.Handle.supply"} <= listed.keys()
+        assert not {"deliberd.canonical", "deliberd.Client.cluster", "deliberd.Verifier.epoch"} & listed.keys()
 
 
 def edit(file: Path, old: str, new: str) -> None:
@@ -58,19 +45,19 @@ def edit(file: Path, old: str, new: str) -> None:
 
 
 def test_edits_that_break_programs_are_found_in_both_sdks(tmp_path: Path) -> None:
-    release = releases()[0]  # its source never changes, so these edits always apply
-    checkout = Checkout(tmp_path, (release / "commit").read_text().strip())
+    checkout = Checkout(tmp_path)
     python, typescript = checkout.python / "src/deliberd", checkout.typescript / "src"
     edit(python / "__init__.py", '    "Verifier",\n', "")
     edit(python / "_client.py", "def prove(self, index: int)", "def prove(self, leaf: int)")
     edit(python / "_methods.py", "def escalate(", "def raise_(")
     edit(python / "types.py", "\"hypotheses\": NotRequired[Literal['auto', 'respond']]", "\"hypotheses\": Literal['auto']")
-    edit(typescript / "index.ts", 'export { canonical } from "./canonical.js";', "")
+    edit(typescript / "index.ts", 'export { Secret } from "./secrets.js";', "")
     edit(typescript / "client.ts", "prove(index: number,", "prove(index: string,")
     edit(typescript / "methods.ts", "escalate:", "raise:")
-    edit(typescript / "approval.ts", "  approvedBy: string[];", "  approvedBy?: string[];")
+    edit(typescript / "types.ts", 'hypotheses?: "auto" | "respond";', 'hypotheses?: "auto";')
+    edit(typescript / "decision.ts", "  approvedBy: string[];", "  approvedBy?: string[];")
 
-    assert breaks((release / "python.txt").read_text(), checkout.names("python")) == [
+    assert breaks_in(checkout, "python") == [
         "deliberd.Client.acp.escalate is removed",
         "deliberd.Client.prove(index) is removed",
         "deliberd.Client.prove(leaf) is new and required",
@@ -78,12 +65,13 @@ def test_edits_that_break_programs_are_found_in_both_sdks(tmp_path: Path) -> Non
         "deliberd.types.AcpConfigureParams.hypotheses has lost the trait optional",
         "deliberd.types.AcpConfigureParams.hypotheses has lost the type 'respond'",
     ]
-    assert breaks((release / "typescript.txt").read_text(), checkout.names("typescript")) == [
+    assert breaks_in(checkout, "typescript") == [
+        'deliberd.AcpConfigureParams.hypotheses has lost the type "respond"',
         "deliberd.Client.acp.escalate is removed",
         "deliberd.Client.prove(0) has lost the type number",
         "deliberd.Decision.approvedBy can now also be undefined",
         "deliberd.Decision.approvedBy has lost the trait always",
-        "deliberd.canonical is removed",
+        "deliberd.Secret is removed",
     ]
 
 

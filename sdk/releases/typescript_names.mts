@@ -17,6 +17,11 @@ const { options } = ts.parseJsonConfigFileContent(JSON.parse(readFileSync("tscon
 const program = ts.createProgram(entries.map(({ source }) => source), options);
 const checker = program.getTypeChecker();
 
+const isInTypes = (symbol: ts.Symbol | undefined) =>
+  symbol?.declarations?.every((node) => node.getSourceFile().fileName.endsWith("/src/types.ts")) ?? false;
+
+const exportOf = (path: string) => /^[\w/]+\.\w+/.exec(path)?.[0] ?? "";
+
 const exported = entries.flatMap(({ module, source }) => {
   const file = program.getSourceFile(source);
   const symbol = file && checker.getSymbolAtLocation(file);
@@ -28,6 +33,7 @@ const exported = entries.flatMap(({ module, source }) => {
   }));
 });
 const publicSymbols = new Set(exported.map(({ symbol }) => symbol));
+const generatedPaths = new Set(exported.filter(({ symbol }) => isInTypes(symbol)).map(({ path }) => path));
 const names = new Map<string, { role: string; traits: string[]; types: string[] }>();
 
 /** The members of a union can have the same field. It then has all their types, and the traits that they share. */
@@ -39,6 +45,9 @@ function add(path: string, role: string, traits: string[] = [], types: string[] 
 
 const isOwn = (symbol: ts.Symbol) =>
   symbol.declarations?.every((node) => !node.getSourceFile().fileName.includes("/node_modules/")) ?? true;
+
+/** Equal generated types are aliases of one of them, so a name that the compiler gives for one means nothing. */
+const isGenerated = (type: ts.Type) => isInTypes(type.aliasSymbol ?? type.getSymbol());
 
 function isHidden(declaration: ts.Declaration | undefined) {
   if (!declaration) return false;
@@ -71,7 +80,8 @@ function publicBase(type: ts.Type): ts.Type {
 function label(path: string, role: Role, type: ts.Type, open: ts.Type[]): string {
   if (!(type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection))) return checker.typeToString(type);
   const symbol = type.aliasSymbol ?? type.getSymbol();
-  if (symbol && (!isOwn(symbol) || (publicSymbols.has(symbol) && open.length > 0))) {
+  if (isGenerated(type) && !generatedPaths.has(exportOf(path))) return "generated"; // it is listed under its own names
+  if (symbol && !isGenerated(type) && (!isOwn(symbol) || (publicSymbols.has(symbol) && open.length > 0))) {
     const isReference = (type as ts.ObjectType).objectFlags & ts.ObjectFlags.Reference;
     const parameters = type.aliasTypeArguments ?? (isReference ? checker.getTypeArguments(type as ts.TypeReference) : []);
     parameters.forEach((parameter, index) => {

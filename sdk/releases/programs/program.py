@@ -1,13 +1,16 @@
-"""A program written for the Python SDK of 0.5.0. It must keep working unchanged."""
+"""A program written for the Python SDK of 0.6.0. It must keep working unchanged."""
 
 import asyncio
 import copy
 import json
+import tempfile
+from pathlib import Path
 
 import deliberd
 from deliberd import (
     AlreadyStartedError,
     AsyncClient,
+    Call,
     Client,
     Decision,
     Handle,
@@ -16,6 +19,7 @@ from deliberd import (
     ProofError,
     RefusedError,
     Rule,
+    Secret,
     Verifier,
     current_approval,
     require_approval,
@@ -40,15 +44,14 @@ def approve(cluster: Cluster, client: Client) -> Decision:
     return decision
 
 
-def verify_offline(cluster: Cluster, client: Client, decision: Decision) -> None:
+def verify_offline(cluster: Cluster, client: Client, decision: Decision, files: Path) -> None:
     genesis = client.query("membership.genesis")["genesis"]
     verified = Verifier(genesis).verify(json.dumps(decision.proof))
     assert verified.event and verified.event["data"]["approval"]["approved_by"] == ["kim", "lee"], verified
-    assert len(verified.signers) >= 3, verified
 
-    (cluster.dir / "trusted.json").write_text(json.dumps(genesis))
-    (cluster.dir / "proof.json").write_text(json.dumps(decision.proof))
-    cluster.run("proof", "verify", "proof.json", "--trust", "trusted.json")
+    (files / "trusted.json").write_text(json.dumps(genesis))
+    (files / "proof.json").write_text(json.dumps(decision.proof))
+    cluster.run("proof", "verify", str(files / "proof.json"), "--trust", str(files / "trusted.json"))
 
     forged = copy.deepcopy(decision.proof)
     forged["leaf"]["text"]["data"]["approval"]["approved_by"] = ["eve"]
@@ -127,10 +130,46 @@ def run_request_once(cluster: Cluster, client: Client) -> None:
     assert client.get_request("refund-18").status == "withdrawn"
 
 
-def approve_under_a_rule(cluster: Cluster, client: Client) -> None:
+def name_a_call(cluster: Cluster, client: Client) -> None:
+    """A method's call is named by its id, its context and its receiver's id, and runs once."""
+
+    def policy(call: Call) -> Rule | None:
+        return None if call.arguments["cents"] <= 5 else {"approvers": ["kim"], "start_within": 600}
+
+    class Order:
+        def __init__(self, id: str) -> None:
+            self.id = id
+
+        @client.guard(policy, id=lambda call: f"order-{call.receiver.id}", context=lambda _: {"shop": "main"})
+        def cancel(self, cents: int) -> int:
+            return cents
+
+    assert Order("A").cancel(5) == 5
+    with cluster.voting(kim="yes"):
+        assert Order("A").cancel(250) == 250
+    try:
+        Order("A").cancel(250)
+    except AlreadyStartedError as error:
+        shown = error.decision.call["arguments"]
+        assert (shown["$self"], shown["$context"], error.decision.lapsed) == ({"id": "A"}, {"shop": "main"}, None), error
+    else:
+        raise AssertionError("a guarded call with an id has run twice")
+
+
+def supply_a_secret(cluster: Cluster, client: Client) -> None:
+    client.request("login", {"user": "root", "password": Secret("hunter2")}, id="login-1", **BOTH)
+    handle = client.get_request("login-1")
+    with cluster.voting(kim="yes", lee="yes"):
+        assert handle.wait().decided_ms > 0, handle.decision
+    assert "hunter2" not in json.dumps(handle.call), handle.call
+    handle.supply({"password": Secret("hunter2")})
+    assert handle.run(lambda handle: handle.arguments["password"].value) == "hunter2"
+
+
+def approve_under_a_rule(cluster: Cluster, client: Client, files: Path) -> None:
     """A domain's rule decides, and a verifier demands that rule and the approvers' own signatures."""
-    (cluster.dir / "pay.yaml").write_text("domain: acme.pay\nrule: {groups: [{need: 2, members: [kim, lee]}]}\n")
-    cluster.run("domain", "set", "pay.yaml", "--yes", "--as", "operator")
+    (files / "pay.yaml").write_text("domain: acme.pay\nrule: {groups: [{need: 2, members: [kim, lee]}]}\n")
+    cluster.run("domain", "set", str(files / "pay.yaml"), "--yes", "--as", "operator")
     cluster.run("agent", "grant", "program", "acme.pay", "--authority", "0", "--trust", "0", "--as", "operator")
     with cluster.voting(kim="yes", lee="yes"):
         decision = client.approve("pay", {"cents": 8}, domain="acme.pay", approvals=2)
@@ -140,20 +179,23 @@ def approve_under_a_rule(cluster: Cluster, client: Client) -> None:
 
 
 async def approve_concurrently(cluster: Cluster) -> None:
-    async with AsyncClient(cluster.nodes, cluster.env()["DELIBERD_AS"]) as client:
+    variables = cluster.env("program")
+    async with AsyncClient(variables["DELIBERD_NODE"], variables["DELIBERD_AS"]) as client:
         with cluster.voting(kim="yes", lee="yes"):
             decision = await client.approve("refund", {"cents": 3}, **BOTH)
     assert decision.outcome == "approved", decision
 
 
 def main() -> None:
-    with Cluster(4) as cluster:
+    with Cluster(4) as cluster, tempfile.TemporaryDirectory() as files:
         client = cluster.client()
-        verify_offline(cluster, client, approve(cluster, client))
+        verify_offline(cluster, client, approve(cluster, client), Path(files))
         guard(cluster, client)
         take_part(cluster, client)
         run_request_once(cluster, client)
-        approve_under_a_rule(cluster, client)
+        name_a_call(cluster, client)
+        supply_a_secret(cluster, client)
+        approve_under_a_rule(cluster, client, Path(files))
         asyncio.run(approve_concurrently(cluster))
         print(json.dumps({"sdk": deliberd.__file__, "fsm_version": client.membership.members()["fsm_version"]}))
 

@@ -78,29 +78,6 @@ export class Methods {
     report: (params: t.ClockReportParams, options?: CallOptions): Promise<Answer<t.ClockReportResult>> => this.session.act("clock.report", params, options),
   };
 
-  readonly cluster = {
-    /** @deprecated Use membership.approve. */
-    approve: (params: t.ClusterApproveParams, options?: CallOptions): Promise<Answer<t.ClusterApproveResult>> => this.session.act("cluster.approve", params, options),
-    /** @deprecated Use membership.changes. */
-    changes: (params: t.ClusterChangesParams = {}, options?: CallOptions): Promise<t.ClusterChangesResult> => this.session.query("cluster.changes", params, options),
-    /** @deprecated Use membership.genesis. */
-    genesis: (params: t.ClusterGenesisParams = {}, options?: CallOptions): Promise<t.ClusterGenesisResult> => this.session.query("cluster.genesis", params, options),
-    /** @deprecated Use node.guilt. */
-    guilt: (params: t.ClusterGuiltParams = {}, options?: CallOptions): Promise<t.ClusterGuiltResult> => this.session.query("cluster.guilt", params, options),
-    /** @deprecated Use membership.invitations. */
-    invitations: (params: t.ClusterInvitationsParams = {}, options?: CallOptions): Promise<t.ClusterInvitationsResult> => this.session.query("cluster.invitations", params, options),
-    /** @deprecated Use membership.invite. */
-    invite: (params: t.ClusterInviteParams, options?: CallOptions): Promise<Answer<t.ClusterInviteResult>> => this.session.act("cluster.invite", params, options),
-    /** @deprecated Use membership.members. */
-    members: (params: t.ClusterMembersParams = {}, options?: CallOptions): Promise<t.ClusterMembersResult> => this.session.query("cluster.members", params, options),
-    /** @deprecated Use node.peers. */
-    peers: (params: t.ClusterPeersParams = {}, options?: CallOptions): Promise<t.ClusterPeersResult> => this.session.query("cluster.peers", params, options),
-    /** @deprecated Use membership.remove. */
-    remove: (params: t.ClusterRemoveParams, options?: CallOptions): Promise<Answer<t.ClusterRemoveResult>> => this.session.act("cluster.remove", params, options),
-    /** @deprecated Use node.status. */
-    status: (params: t.ClusterStatusParams = {}, options?: CallOptions): Promise<t.ClusterStatusResult> => this.session.query("cluster.status", params, options),
-  };
-
   readonly coalition = {
     /** Open a Coalition that you created to a short code or to join requests (knocks). */
     admit: (params: t.CoalitionAdmitParams, options?: CallOptions): Promise<Answer<t.CoalitionAdmitResult>> => this.session.act("coalition.admit", params, options),

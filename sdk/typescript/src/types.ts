@@ -2,19 +2,9 @@
 
 export type AcpConfigureParams = {
   /** Clearance levels to set. Those not listed are unchanged. */
-  clearances?: ReadonlyArray<{
-    kind?: "agent" | "human" | "operator";
-    /** Clearance level. Omit it to remove the setting. */
-    level?: number;
-    principal?: string;
-  }>;
+  clearances?: ReadonlyArray<AcpConfiguredData_ClearancesItem>;
   /** Rules that escalate proposals to a human on submission. Replaces all existing rules. */
-  escalate?: ReadonlyArray<{
-    /** A domain, a domain and everything below it (risk.*), or everything (*). */
-    domain: string;
-    /** Id of the policy, kept with the escalation. */
-    policy: string;
-  }>;
+  escalate?: ReadonlyArray<AcpConfiguredData_EscalateItem>;
   /** Milliseconds after expires_at during which responses are still accepted. Applies to new proposals. */
   grace_ms?: number;
   /** When hypotheses resolve: on submission (auto) or after one response (respond). */
@@ -30,18 +20,8 @@ export type AcpConfigureParams = {
   }>;
 };
 export type AcpConfigureResult = {
-  clearances: Array<{
-    kind?: "agent" | "human" | "operator";
-    /** Clearance level. Omit it to remove the setting. */
-    level?: number;
-    principal?: string;
-  }> | null;
-  escalate: Array<{
-    /** A domain, a domain and everything below it (risk.*), or everything (*). */
-    domain: string;
-    /** Id of the policy, kept with the escalation. */
-    policy: string;
-  }> | null;
+  clearances: Array<AcpConfiguredData_ClearancesItem> | null;
+  escalate: Array<AcpConfiguredData_EscalateItem> | null;
   grace_ms?: number;
   hypotheses: string;
   levels: Array<string> | null;
@@ -49,19 +29,9 @@ export type AcpConfigureResult = {
   operator?: string;
   /** The fields that this operator has set. The others come from the shared settings. */
   own?: Array<string>;
-  responsible?: Array<{
-    domain: string;
-    /** If set, only these humans are asked and may resolve the escalation. */
-    humans?: Array<string>;
-    name: string;
-  }>;
+  responsible?: Array<AcpConfiguredData_ResponsibleItem>;
   /** Clearances from the shared settings that this operator has not replaced. They admit no other operator's principal to a tool call. */
-  shared_clearances?: Array<{
-    kind?: "agent" | "human" | "operator";
-    /** Clearance level. Omit it to remove the setting. */
-    level?: number;
-    principal?: string;
-  }>;
+  shared_clearances?: Array<AcpConfiguredData_ClearancesItem>;
   /** This operator owns a quorum of the voters, so it changes the shared settings too. */
   writes_shared?: boolean;
 };
@@ -73,145 +43,7 @@ export type AcpEscalateParams = {
   /** Human or team that should resolve the proposal. */
   responsible?: string;
 };
-export type AcpEscalateResult = {
-  /** The decision that this action caused, if any. */
-  decision?: {
-    action_id?: string;
-    actor?: string;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    auto?: boolean;
-    caused_by: string;
-    decided_at: string;
-    derived_from?: Array<string>;
-    domain: string;
-    escalation?: string;
-    event_id: string;
-    event_type: "decision";
-    exact: {
-      votes_against: string;
-      votes_for: string;
-    };
-    outcome: "approved" | "rejected" | "escalated" | "expired";
-    payload_hash?: string;
-    policy?: string;
-    proposal_id: string;
-    requires?: Array<{
-      /** For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes. */
-      answer?: unknown;
-      /** For bounce: SHA-256 of the document that the run must end with. */
-      document_sha256?: string;
-      /** An existing proposal, round or run. */
-      id: string;
-      /** Principal that must have opened the required proposal, round or run. */
-      opener?: string;
-      /** The outcome, as its own protocol names it. */
-      outcome?: string;
-      progress: "open" | "met" | "failed";
-      protocol: "acp" | "agora" | "deliberatic" | "bounce";
-    }>;
-    responsible?: string;
-    schema_version: string;
-    supersedes?: string;
-    trigger: "quorum" | "timeout" | "manual";
-    unmet?: "open" | "failed";
-    votes_against: number;
-    votes_for: number;
-  };
-  /** What to do if nobody can resolve the proposal, too few can respond, or requirements are still open. */
-  note?: string;
-  proposal_id: string;
-  responses: number;
-  status: "pending" | "resolved" | "escalated" | "expired";
-  /** Humans who may resolve the proposal; present only while it is escalated. */
-  waits_for?: Array<string>;
-  /** Exact weight of the response just counted. */
-  weight?: string;
-};
+export type AcpEscalateResult = AcpSubmitResult;
 export type AcpGetParams = {
   proposal_id: string;
   stale?: boolean;
@@ -221,133 +53,7 @@ export type AcpGetResult = {
   classification?: number;
   created_at: string;
   /** Decision events, oldest first. */
-  decisions: Array<{
-    action_id?: string;
-    actor?: string;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    auto?: boolean;
-    caused_by: string;
-    decided_at: string;
-    derived_from?: Array<string>;
-    domain: string;
-    escalation?: string;
-    event_id: string;
-    event_type: "decision";
-    exact: {
-      votes_against: string;
-      votes_for: string;
-    };
-    outcome: "approved" | "rejected" | "escalated" | "expired";
-    payload_hash?: string;
-    policy?: string;
-    proposal_id: string;
-    requires?: Array<{
-      /** For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes. */
-      answer?: unknown;
-      /** For bounce: SHA-256 of the document that the run must end with. */
-      document_sha256?: string;
-      /** An existing proposal, round or run. */
-      id: string;
-      /** Principal that must have opened the required proposal, round or run. */
-      opener?: string;
-      /** The outcome, as its own protocol names it. */
-      outcome?: string;
-      progress: "open" | "met" | "failed";
-      protocol: "acp" | "agora" | "deliberatic" | "bounce";
-    }>;
-    responsible?: string;
-    schema_version: string;
-    supersedes?: string;
-    trigger: "quorum" | "timeout" | "manual";
-    unmet?: "open" | "failed";
-    votes_against: number;
-    votes_for: number;
-  }> | null;
+  decisions: Array<AcpDecidedData> | null;
   derived_from?: Array<string>;
   domain: string;
   escalation?: {
@@ -365,22 +71,7 @@ export type AcpGetResult = {
   /** Milliseconds after expires_at during which responses are still accepted. */
   grace_ms?: number;
   /** Where a tool call was held, as its requester says. */
-  held?: {
-    /** The coding agent, such as claude-code, or exec. Absent behind a gate. */
-    agent?: string;
-    /** The risky effects that the requester has recognized in the call. It may have others. */
-    does?: Array<"publish" | "merge" | "deploy" | "spend" | "secrets" | "destroy">;
-    /** For each replacement of an edit, or each hunk of a patch: the line of the file at which it begins, or 0 if that is unknown. */
-    lines?: Array<number>;
-    /** The name of the agent's project. */
-    project?: string;
-    /** The project's directory. */
-    root?: string;
-    /** The name of the policy's rule. */
-    rule?: string;
-    /** Names this run of the agent or gate. */
-    run?: string;
-  };
+  held?: AcpGetResult_Held;
   /** Name of the classification level. */
   level?: string;
   /** The rule of its domain restricts it to the rule's members. */
@@ -392,32 +83,12 @@ export type AcpGetResult = {
   payload_hash: string;
   proposal_id: string;
   quorum: number;
-  quorum_policy?: {
-    /** For a weighted quorum: the total response weight that resolves the proposal. */
-    threshold?: number;
-    type: "weighted" | "unanimous";
-  };
-  requires?: Array<{
-    /** For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes. */
-    answer?: unknown;
-    /** For bounce: SHA-256 of the document that the run must end with. */
-    document_sha256?: string;
-    /** An existing proposal, round or run. */
-    id: string;
-    /** Principal that must have opened the required proposal, round or run. */
-    opener?: string;
-    /** The outcome, as its own protocol names it. */
-    outcome?: string;
-    progress: "open" | "met" | "failed";
-    protocol: "acp" | "agora" | "deliberatic" | "bounce";
-  }>;
+  quorum_policy?: AcpGetResult_QuorumPolicy;
+  requires?: Array<AcpGetResult_RequiresItem>;
   resolution: {
     auto?: boolean;
     decided_at: string;
-    exact: {
-      votes_against: string;
-      votes_for: string;
-    };
+    exact: AcpDecidedData_Exact;
     outcome: "approved" | "rejected" | "escalated" | "expired";
     schema_version: string;
     trigger: "quorum" | "timeout" | "manual";
@@ -444,16 +115,7 @@ export type AcpGetResult = {
     weight: number;
   }> | null;
   /** The domain's rule under which a tool call was submitted, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  rule?: AcpGetResult_Rule;
   schema_version: string;
   status: "pending" | "resolved" | "escalated" | "expired";
   tally: {
@@ -493,20 +155,7 @@ export type AcpLineageResult = {
     /** Absent until it has ended. */
     outcome?: string;
     protocol: "acp" | "agora" | "deliberatic" | "bounce";
-    requires?: Array<{
-      /** For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes. */
-      answer?: unknown;
-      /** For bounce: SHA-256 of the document that the run must end with. */
-      document_sha256?: string;
-      /** An existing proposal, round or run. */
-      id: string;
-      /** Principal that must have opened the required proposal, round or run. */
-      opener?: string;
-      /** The outcome, as its own protocol names it. */
-      outcome?: string;
-      progress: "open" | "met" | "failed";
-      protocol: "acp" | "agora" | "deliberatic" | "bounce";
-    }>;
+    requires?: Array<AcpGetResult_RequiresItem>;
     type?: "observation" | "hypothesis" | "proposal";
     /** The caller lacks the clearance to see this node's links, or the entry was erased. */
     withheld?: boolean;
@@ -530,92 +179,7 @@ export type AcpListParams = {
 };
 export type AcpListItem = {
   /** Present once a tool call has ended; without the signed answers. */
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
+  approval?: AcpListItem_Approval;
   author: string;
   classification?: number;
   created_at: string;
@@ -671,145 +235,7 @@ export type AcpResolveParams = {
   outcome: "approved" | "rejected";
   proposal_id: string;
 };
-export type AcpResolveResult = {
-  /** The decision that this action caused, if any. */
-  decision?: {
-    action_id?: string;
-    actor?: string;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    auto?: boolean;
-    caused_by: string;
-    decided_at: string;
-    derived_from?: Array<string>;
-    domain: string;
-    escalation?: string;
-    event_id: string;
-    event_type: "decision";
-    exact: {
-      votes_against: string;
-      votes_for: string;
-    };
-    outcome: "approved" | "rejected" | "escalated" | "expired";
-    payload_hash?: string;
-    policy?: string;
-    proposal_id: string;
-    requires?: Array<{
-      /** For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes. */
-      answer?: unknown;
-      /** For bounce: SHA-256 of the document that the run must end with. */
-      document_sha256?: string;
-      /** An existing proposal, round or run. */
-      id: string;
-      /** Principal that must have opened the required proposal, round or run. */
-      opener?: string;
-      /** The outcome, as its own protocol names it. */
-      outcome?: string;
-      progress: "open" | "met" | "failed";
-      protocol: "acp" | "agora" | "deliberatic" | "bounce";
-    }>;
-    responsible?: string;
-    schema_version: string;
-    supersedes?: string;
-    trigger: "quorum" | "timeout" | "manual";
-    unmet?: "open" | "failed";
-    votes_against: number;
-    votes_for: number;
-  };
-  /** What to do if nobody can resolve the proposal, too few can respond, or requirements are still open. */
-  note?: string;
-  proposal_id: string;
-  responses: number;
-  status: "pending" | "resolved" | "escalated" | "expired";
-  /** Humans who may resolve the proposal; present only while it is escalated. */
-  waits_for?: Array<string>;
-  /** Exact weight of the response just counted. */
-  weight?: string;
-};
+export type AcpResolveResult = AcpSubmitResult;
 export type AcpRespondParams = {
   /** SHA-256 of the canonical JSON of the payload that you have seen. The answer is refused if the proposal has another. Needs state-machine version 4. */
   call_sha256?: string;
@@ -825,145 +251,7 @@ export type AcpRespondParams = {
   /** Trust score to claim. The granted value is the maximum and the default. */
   trust_score?: number;
 };
-export type AcpRespondResult = {
-  /** The decision that this action caused, if any. */
-  decision?: {
-    action_id?: string;
-    actor?: string;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    auto?: boolean;
-    caused_by: string;
-    decided_at: string;
-    derived_from?: Array<string>;
-    domain: string;
-    escalation?: string;
-    event_id: string;
-    event_type: "decision";
-    exact: {
-      votes_against: string;
-      votes_for: string;
-    };
-    outcome: "approved" | "rejected" | "escalated" | "expired";
-    payload_hash?: string;
-    policy?: string;
-    proposal_id: string;
-    requires?: Array<{
-      /** For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes. */
-      answer?: unknown;
-      /** For bounce: SHA-256 of the document that the run must end with. */
-      document_sha256?: string;
-      /** An existing proposal, round or run. */
-      id: string;
-      /** Principal that must have opened the required proposal, round or run. */
-      opener?: string;
-      /** The outcome, as its own protocol names it. */
-      outcome?: string;
-      progress: "open" | "met" | "failed";
-      protocol: "acp" | "agora" | "deliberatic" | "bounce";
-    }>;
-    responsible?: string;
-    schema_version: string;
-    supersedes?: string;
-    trigger: "quorum" | "timeout" | "manual";
-    unmet?: "open" | "failed";
-    votes_against: number;
-    votes_for: number;
-  };
-  /** What to do if nobody can resolve the proposal, too few can respond, or requirements are still open. */
-  note?: string;
-  proposal_id: string;
-  responses: number;
-  status: "pending" | "resolved" | "escalated" | "expired";
-  /** Humans who may resolve the proposal; present only while it is escalated. */
-  waits_for?: Array<string>;
-  /** Exact weight of the response just counted. */
-  weight?: string;
-};
+export type AcpRespondResult = AcpSubmitResult;
 export type AcpSubmitParams = {
   /** Clearance level needed to respond and to read the payload, reasons and notes; 0 is public. */
   classification?: number;
@@ -978,22 +266,7 @@ export type AcpSubmitParams = {
   /** Alternative to expires_at: milliseconds from when the action is ordered, at most ten years. */
   expires_in_ms?: number;
   /** For a tool call: where it was held, for its approvers. Needs state-machine version 4. */
-  held?: {
-    /** The coding agent, such as claude-code, or exec. Absent behind a gate. */
-    agent?: string;
-    /** The risky effects that the requester has recognized in the call. It may have others. */
-    does?: ReadonlyArray<"publish" | "merge" | "deploy" | "spend" | "secrets" | "destroy">;
-    /** For each replacement of an edit, or each hunk of a patch: the line of the file at which it begins, or 0 if that is unknown. */
-    lines?: ReadonlyArray<number>;
-    /** The name of the agent's project. */
-    project?: string;
-    /** The project's directory. */
-    root?: string;
-    /** The name of the policy's rule. */
-    rule?: string;
-    /** Names this run of the agent or gate. */
-    run?: string;
-  };
+  held?: AcpSubmitParams_Held;
   /** For a tool call: one human's approval counts after any escalation. By default it counts only after a tie or with escalate_policy. Needs state-machine version 3. */
   human_override?: boolean;
   /** What is proposed; it never changes. */
@@ -1003,11 +276,7 @@ export type AcpSubmitParams = {
   /** Number of responses that resolves the proposal. */
   quorum?: number;
   /** A quorum rule to use instead of quorum. */
-  quorum_policy?: {
-    /** For a weighted quorum: the total response weight that resolves the proposal. */
-    threshold?: number;
-    type: "weighted" | "unanimous";
-  };
+  quorum_policy?: AcpGetResult_QuorumPolicy;
   /** Other decisions required for approval, in addition to the proposal's own quorum. */
   requires?: ReadonlyArray<{
     /** For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes. */
@@ -1027,133 +296,7 @@ export type AcpSubmitParams = {
 };
 export type AcpSubmitResult = {
   /** The decision that this action caused, if any. */
-  decision?: {
-    action_id?: string;
-    actor?: string;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    auto?: boolean;
-    caused_by: string;
-    decided_at: string;
-    derived_from?: Array<string>;
-    domain: string;
-    escalation?: string;
-    event_id: string;
-    event_type: "decision";
-    exact: {
-      votes_against: string;
-      votes_for: string;
-    };
-    outcome: "approved" | "rejected" | "escalated" | "expired";
-    payload_hash?: string;
-    policy?: string;
-    proposal_id: string;
-    requires?: Array<{
-      /** For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes. */
-      answer?: unknown;
-      /** For bounce: SHA-256 of the document that the run must end with. */
-      document_sha256?: string;
-      /** An existing proposal, round or run. */
-      id: string;
-      /** Principal that must have opened the required proposal, round or run. */
-      opener?: string;
-      /** The outcome, as its own protocol names it. */
-      outcome?: string;
-      progress: "open" | "met" | "failed";
-      protocol: "acp" | "agora" | "deliberatic" | "bounce";
-    }>;
-    responsible?: string;
-    schema_version: string;
-    supersedes?: string;
-    trigger: "quorum" | "timeout" | "manual";
-    unmet?: "open" | "failed";
-    votes_against: number;
-    votes_for: number;
-  };
+  decision?: AcpDecidedData;
   /** What to do if nobody can resolve the proposal, too few can respond, or requirements are still open. */
   note?: string;
   proposal_id: string;
@@ -1187,22 +330,7 @@ export type AgentInboxResult = {
       /** Only for calls that a retry can take over. away: no request waits now, and an approval applies to the next retry. */
       caller?: "waiting" | "away";
       /** Where the call was held, as its requester says. */
-      held?: {
-        /** The coding agent, such as claude-code, or exec. Absent behind a gate. */
-        agent?: string;
-        /** The risky effects that the requester has recognized in the call. It may have others. */
-        does?: Array<"publish" | "merge" | "deploy" | "spend" | "secrets" | "destroy">;
-        /** For each replacement of an edit, or each hunk of a patch: the line of the file at which it begins, or 0 if that is unknown. */
-        lines?: Array<number>;
-        /** The name of the agent's project. */
-        project?: string;
-        /** The project's directory. */
-        root?: string;
-        /** The name of the policy's rule. */
-        rule?: string;
-        /** Names this run of the agent or gate. */
-        run?: string;
-      };
+      held?: AcpGetResult_Held;
       /** Why the policy requires a decision. */
       reason?: string;
       /** The decision on an identical call that a restore or recovery has voided. That call may have run. */
@@ -1235,194 +363,18 @@ export type AgentInboxResult = {
 };
 export type AgoraAcknowledgeParams = {
   /** An assertion by your passkey. Required if the rule pins one for you. */
-  passkey?: {
-    /** As the browser gives it, in base64url without padding. */
-    authenticator_data: string;
-    /** clientDataJSON, likewise. */
-    client_data: string;
-    /** The passkey's thumbprint. */
-    kid: string;
-    /** Likewise. */
-    signature: string;
-  };
+  passkey?: AgoraVetoParams_Passkey;
   /** PROPOSER/ID, as agora.propose returns it. */
   roundId: string;
 };
-export type AgoraAcknowledgeResult = {
-  acknowledgedBy: string;
-  actionId: string;
-  /** Delegation is allowed, so one voter may have cast several votes. */
-  allowDelegation?: boolean;
-  /** The member who has ended the round as an emergency. */
-  declaredBy: string;
-  domain?: string;
-  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
-  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
-  proposerId: string;
-  /** Name of the round, PROPOSER/ID. */
-  roundId: string;
-  /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  /** The members in whose inboxes the emergency stays. */
-  waiting?: Array<string>;
-};
+export type AgoraAcknowledgeResult = AgoraAcknowledgedData;
 export type AgoraDelegateParams = {
   /** PROPOSER/ID, as agora.propose returns it. */
   roundId: string;
   /** Another voter of the round. */
   to: string;
 };
-export type AgoraDelegateResult = {
-  /** Delegation is allowed, so one voter may have cast several votes. */
-  allowDelegation?: boolean;
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
-  decidable: boolean;
-  domain?: string;
-  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
-  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
-  proposerId: string;
-  resolution: {
-    emergency?: {
-      agentId: string;
-      castAt?: number;
-      choice: string;
-      reason?: string;
-    };
-    outcome: string;
-    resolvedAt: number;
-    tally?: {
-      abstainWeight: number;
-      noWeight: number;
-      votersRegistered: number;
-      votesCast: number;
-      yesWeight: number;
-    };
-    veto?: {
-      agentId: string;
-      castAt?: number;
-      reason?: string;
-    };
-    withdrawal?: {
-      agentId?: string;
-      reason?: string;
-    };
-  } | null;
-  /** Name of the round, PROPOSER/ID. */
-  roundId: string;
-  /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  status: string;
-  tally: {
-    abstainWeight: number;
-    noWeight: number;
-    votersRegistered: number;
-    votesCast: number;
-    yesWeight: number;
-  };
-};
+export type AgoraDelegateResult = AgoraVetoResult;
 export type AgoraDissentsParams = {
   /** Pagination cursor: the next field of the previous page. */
   after?: string;
@@ -1443,152 +395,8 @@ export type AgoraDissentsItem = {
   resolvedAt: number;
   roundId: string;
 };
-export type AgoraEvaluateParams = {
-  /** PROPOSER/ID, as agora.propose returns it. */
-  roundId: string;
-};
-export type AgoraEvaluateResult = {
-  /** Delegation is allowed, so one voter may have cast several votes. */
-  allowDelegation?: boolean;
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
-  decidable: boolean;
-  domain?: string;
-  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
-  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
-  proposerId: string;
-  resolution: {
-    emergency?: {
-      agentId: string;
-      castAt?: number;
-      choice: string;
-      reason?: string;
-    };
-    outcome: string;
-    resolvedAt: number;
-    tally?: {
-      abstainWeight: number;
-      noWeight: number;
-      votersRegistered: number;
-      votesCast: number;
-      yesWeight: number;
-    };
-    veto?: {
-      agentId: string;
-      castAt?: number;
-      reason?: string;
-    };
-    withdrawal?: {
-      agentId?: string;
-      reason?: string;
-    };
-  } | null;
-  /** Name of the round, PROPOSER/ID. */
-  roundId: string;
-  /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  status: string;
-  tally: {
-    abstainWeight: number;
-    noWeight: number;
-    votersRegistered: number;
-    votesCast: number;
-    yesWeight: number;
-  };
-};
+export type AgoraEvaluateParams = AgoraRevokeParams;
+export type AgoraEvaluateResult = AgoraVetoResult;
 export type AgoraGetParams = {
   /** PROPOSER/ID, as agora.propose returns it. */
   roundId: string;
@@ -1600,92 +408,7 @@ export type AgoraGetResult = {
   actionHash: string;
   /** Delegation is allowed, so one voter may have cast several votes. */
   allowDelegation?: boolean;
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
+  approval?: AcpListItem_Approval;
   autoEvaluate: boolean;
   castBy?: Record<string, string>;
   decidable: boolean;
@@ -1694,22 +417,7 @@ export type AgoraGetResult = {
   /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
   electorate: "named-by-proposer" | "grant-holders" | "rule-members";
   /** Where a tool call was held, as its requester says. */
-  held?: {
-    /** The coding agent, such as claude-code, or exec. Absent behind a gate. */
-    agent?: string;
-    /** The risky effects that the requester has recognized in the call. It may have others. */
-    does?: Array<"publish" | "merge" | "deploy" | "spend" | "secrets" | "destroy">;
-    /** For each replacement of an edit, or each hunk of a patch: the line of the file at which it begins, or 0 if that is unknown. */
-    lines?: Array<number>;
-    /** The name of the agent's project. */
-    project?: string;
-    /** The project's directory. */
-    root?: string;
-    /** The name of the policy's rule. */
-    rule?: string;
-    /** Names this run of the agent or gate. */
-    run?: string;
-  };
+  held?: AcpGetResult_Held;
   /** Under a rule: what it asks for, and what is still missing. */
   panel?: {
     /** Who may end the round alone in an emergency. */
@@ -1745,85 +453,29 @@ export type AgoraGetResult = {
     id: string;
     proposerId: string;
     /** How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}. */
-    quorum: {
-      type: "count" | "fraction";
-      value: unknown;
-    };
+    quorum: AgoraListItem_Quorum;
     timeoutMs?: number;
     vetoers?: Array<string>;
     voters: Array<string> | null;
     weights?: Record<string, number>;
   };
   proposerId: string;
-  resolution: {
-    emergency?: {
-      agentId: string;
-      castAt?: number;
-      choice: string;
-      reason?: string;
-    };
-    outcome: string;
-    resolvedAt: number;
-    tally?: {
-      abstainWeight: number;
-      noWeight: number;
-      votersRegistered: number;
-      votesCast: number;
-      yesWeight: number;
-    };
-    veto?: {
-      agentId: string;
-      castAt?: number;
-      reason?: string;
-    };
-    withdrawal?: {
-      agentId?: string;
-      reason?: string;
-    };
-  } | null;
+  resolution: AgoraListItem_Resolution | null;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
   /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  rule?: AcpGetResult_Rule;
   /** An approval lapses unless the call starts within this time of the decision. */
   startWithinMs?: number;
   status: string;
-  tally: {
-    abstainWeight: number;
-    noWeight: number;
-    votersRegistered: number;
-    votesCast: number;
-    yesWeight: number;
-  };
+  tally: AgoraListItem_Tally;
   /** The round has ended as an emergency, which is still in a member's inbox. */
   unacknowledged?: boolean;
   /** While a round with approvals is pending: the voters whose yes is in the tally and no longer counts, as after a revocation. */
   uncounted?: Array<string>;
-  veto: {
-    agentId: string;
-    castAt?: number;
-    reason?: string;
-  } | null;
-  vetoes: Array<{
-    agentId: string;
-    castAt?: number;
-    reason?: string;
-  }> | null;
-  votes: Record<string, {
-    agentId: string;
-    castAt?: number;
-    choice: string;
-    reason?: string;
-  }> | null;
+  veto: AgoraGetResult_Veto | null;
+  vetoes: Array<AgoraGetResult_Veto> | null;
+  votes: Record<string, AgoraGetResult_VotesValue> | null;
   votesNeeded: number;
 };
 export type AgoraListParams = {
@@ -1842,92 +494,7 @@ export type AgoraListParams = {
 export type AgoraListItem = {
   /** Delegation is allowed, so one voter may have cast several votes. */
   allowDelegation?: boolean;
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
+  approval?: AcpListItem_Approval;
   approvals?: number;
   createdAt: number;
   decidable: boolean;
@@ -1936,92 +503,18 @@ export type AgoraListItem = {
   electorate: "named-by-proposer" | "grant-holders" | "rule-members";
   proposerId: string;
   /** How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}. */
-  quorum: {
-    type: "count" | "fraction";
-    value: unknown;
-  };
-  resolution: {
-    emergency?: {
-      agentId: string;
-      castAt?: number;
-      choice: string;
-      reason?: string;
-    };
-    outcome: string;
-    resolvedAt: number;
-    tally?: {
-      abstainWeight: number;
-      noWeight: number;
-      votersRegistered: number;
-      votesCast: number;
-      yesWeight: number;
-    };
-    veto?: {
-      agentId: string;
-      castAt?: number;
-      reason?: string;
-    };
-    withdrawal?: {
-      agentId?: string;
-      reason?: string;
-    };
-  } | null;
+  quorum: AgoraListItem_Quorum;
+  resolution: AgoraListItem_Resolution | null;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
   /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  rule?: AcpGetResult_Rule;
   status: string;
-  tally: {
-    abstainWeight: number;
-    noWeight: number;
-    votersRegistered: number;
-    votesCast: number;
-    yesWeight: number;
-  };
+  tally: AgoraListItem_Tally;
   timeoutMs?: number;
 };
-export type AgoraMovesParams = {
-  /** Which of your keys would sign; the primary key by default. */
-  kid?: string;
-  /** The decision, named as in the inbox. */
-  subject: string;
-  stale?: boolean;
-};
-export type AgoraMovesResult = {
-  /** Kinds of action that are refused because of this key or your passkeys. */
-  blocked?: Array<{
-    code: string;
-    fix: string;
-    kind: string;
-    message: string;
-  }>;
-  moves: Array<{
-    /** Which form of the action, such as yes or no. */
-    choice?: string;
-    /** It would end the round, proposal or run. What you supply can change that. */
-    ends?: boolean;
-    /** It would change nothing. */
-    idle?: boolean;
-    kind: string;
-    /** Fields of the body that you supply. Their content is judged when you send it. */
-    needs?: Array<string>;
-    /** It needs an assertion by one of these passkeys. */
-    passkeys?: Array<string>;
-    /** The argument, position or text that it is about. */
-    target?: string;
-  }> | null;
-  /** The decision is too large to try every move, so some may be missing. */
-  partial?: boolean;
-};
+export type AgoraMovesParams = AcpMovesParams;
+export type AgoraMovesResult = AcpMovesResult;
 export type AgoraProposeParams = {
   /** What is to be done if the round approves. */
   action: object;
@@ -2034,38 +527,13 @@ export type AgoraProposeParams = {
   /** Alternative to voters: all grant holders in this domain when the round opens. A quorum must be more than half of them. If the domain has a rule, its members vote, and approvals can only tighten it. */
   domain?: string;
   /** For a tool call: where it was held, for its approvers. Needs state-machine version 4. */
-  held?: {
-    /** The coding agent, such as claude-code, or exec. Absent behind a gate. */
-    agent?: string;
-    /** The risky effects that the requester has recognized in the call. It may have others. */
-    does?: ReadonlyArray<"publish" | "merge" | "deploy" | "spend" | "secrets" | "destroy">;
-    /** For each replacement of an edit, or each hunk of a patch: the line of the file at which it begins, or 0 if that is unknown. */
-    lines?: ReadonlyArray<number>;
-    /** The name of the agent's project. */
-    project?: string;
-    /** The project's directory. */
-    root?: string;
-    /** The name of the policy's rule. */
-    rule?: string;
-    /** Names this run of the agent or gate. */
-    run?: string;
-  };
+  held?: AcpSubmitParams_Held;
   /** ID that is unique among the proposer's rounds and has no slash; the signed action's ID by default. The round is named PROPOSER/ID. */
   id?: string;
   /** How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}. */
-  quorum?: {
-    type: "count" | "fraction";
-    value: unknown;
-  };
+  quorum?: AgoraListItem_Quorum;
   /** An idempotency key for a tool call. The proposal is refused if the proposer has used the ID before, unless the call shows that history. Needs state-machine version 4. */
-  request?: {
-    /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
-    id: string;
-    /** Hash of the call, with which a repeat finds out whether it is the same. */
-    key: string;
-    /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
-    require?: object;
-  };
+  request?: GateUseParams_Request;
   /** For a tool call: its approval lapses unless gate.start or gate.consume follows within so many milliseconds of the decision. Needs state-machine version 5. */
   startWithinMs?: number;
   /** Time limit for voting, in milliseconds. A round that has not reached its quorum by then ends as timed-out. */
@@ -2077,306 +545,15 @@ export type AgoraProposeParams = {
   /** Weight of each voter when yes and no are compared; 1 by default. The quorum counts each voter once. */
   weights?: Record<string, number>;
 };
-export type AgoraProposeResult = {
-  /** Delegation is allowed, so one voter may have cast several votes. */
-  allowDelegation?: boolean;
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
-  decidable: boolean;
-  domain?: string;
-  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
-  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
-  proposerId: string;
-  resolution: {
-    emergency?: {
-      agentId: string;
-      castAt?: number;
-      choice: string;
-      reason?: string;
-    };
-    outcome: string;
-    resolvedAt: number;
-    tally?: {
-      abstainWeight: number;
-      noWeight: number;
-      votersRegistered: number;
-      votesCast: number;
-      yesWeight: number;
-    };
-    veto?: {
-      agentId: string;
-      castAt?: number;
-      reason?: string;
-    };
-    withdrawal?: {
-      agentId?: string;
-      reason?: string;
-    };
-  } | null;
-  /** Name of the round, PROPOSER/ID. */
-  roundId: string;
-  /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  status: string;
-  tally: {
-    abstainWeight: number;
-    noWeight: number;
-    votersRegistered: number;
-    votesCast: number;
-    yesWeight: number;
-  };
-};
+export type AgoraProposeResult = AgoraVetoResult;
 export type AgoraRevokeParams = {
   /** PROPOSER/ID, as agora.propose returns it. */
   roundId: string;
 };
-export type AgoraRevokeResult = {
-  /** Delegation is allowed, so one voter may have cast several votes. */
-  allowDelegation?: boolean;
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
-  decidable: boolean;
-  domain?: string;
-  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
-  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
-  proposerId: string;
-  resolution: {
-    emergency?: {
-      agentId: string;
-      castAt?: number;
-      choice: string;
-      reason?: string;
-    };
-    outcome: string;
-    resolvedAt: number;
-    tally?: {
-      abstainWeight: number;
-      noWeight: number;
-      votersRegistered: number;
-      votesCast: number;
-      yesWeight: number;
-    };
-    veto?: {
-      agentId: string;
-      castAt?: number;
-      reason?: string;
-    };
-    withdrawal?: {
-      agentId?: string;
-      reason?: string;
-    };
-  } | null;
-  /** Name of the round, PROPOSER/ID. */
-  roundId: string;
-  /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  status: string;
-  tally: {
-    abstainWeight: number;
-    noWeight: number;
-    votersRegistered: number;
-    votesCast: number;
-    yesWeight: number;
-  };
-};
+export type AgoraRevokeResult = AgoraVetoResult;
 export type AgoraVetoParams = {
   /** An assertion by your passkey. Required if the round's rule pins one for you. */
-  passkey?: {
-    /** As the browser gives it, in base64url without padding. */
-    authenticator_data: string;
-    /** clientDataJSON, likewise. */
-    client_data: string;
-    /** The passkey's thumbprint. */
-    kid: string;
-    /** Likewise. */
-    signature: string;
-  };
+  passkey?: AgoraVetoParams_Passkey;
   /** Say why; it must hold a character that can be seen. */
   reason: string;
   /** PROPOSER/ID, as agora.propose returns it. */
@@ -2385,144 +562,19 @@ export type AgoraVetoParams = {
 export type AgoraVetoResult = {
   /** Delegation is allowed, so one voter may have cast several votes. */
   allowDelegation?: boolean;
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
+  approval?: AcpListItem_Approval;
   decidable: boolean;
   domain?: string;
   /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
   electorate: "named-by-proposer" | "grant-holders" | "rule-members";
   proposerId: string;
-  resolution: {
-    emergency?: {
-      agentId: string;
-      castAt?: number;
-      choice: string;
-      reason?: string;
-    };
-    outcome: string;
-    resolvedAt: number;
-    tally?: {
-      abstainWeight: number;
-      noWeight: number;
-      votersRegistered: number;
-      votesCast: number;
-      yesWeight: number;
-    };
-    veto?: {
-      agentId: string;
-      castAt?: number;
-      reason?: string;
-    };
-    withdrawal?: {
-      agentId?: string;
-      reason?: string;
-    };
-  } | null;
+  resolution: AgoraListItem_Resolution | null;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
   /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  rule?: AcpGetResult_Rule;
   status: string;
-  tally: {
-    abstainWeight: number;
-    noWeight: number;
-    votersRegistered: number;
-    votesCast: number;
-    yesWeight: number;
-  };
+  tally: AgoraListItem_Tally;
 };
 export type AgoraVoteParams = {
   /** SHA-256 of the canonical JSON of the action that you have seen. The vote is refused if the round is about another. Needs state-machine version 4. */
@@ -2533,200 +585,20 @@ export type AgoraVoteParams = {
   /** End the round alone, with yes and a reason. Only for the emergency members of the domain's rule. The round is not approved, and every member is told. */
   emergency?: boolean;
   /** An assertion by one of your passkeys, which a rule can require with every yes, and with any vote of a pinned member. A yes that has one must name the call, and the round as PROPOSER/ID. */
-  passkey?: {
-    /** As the browser gives it, in base64url without padding. */
-    authenticator_data: string;
-    /** clientDataJSON, likewise. */
-    client_data: string;
-    /** The passkey's thumbprint. */
-    kid: string;
-    /** Likewise. */
-    signature: string;
-  };
+  passkey?: AgoraVetoParams_Passkey;
   /** Reason for the vote. For a no or an abstention, it is recorded in the dissent log. */
   reason?: string;
   /** PROPOSER/ID, as agora.propose returns it. */
   roundId: string;
 };
-export type AgoraVoteResult = {
-  /** Delegation is allowed, so one voter may have cast several votes. */
-  allowDelegation?: boolean;
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
-  decidable: boolean;
-  domain?: string;
-  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
-  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
-  proposerId: string;
-  resolution: {
-    emergency?: {
-      agentId: string;
-      castAt?: number;
-      choice: string;
-      reason?: string;
-    };
-    outcome: string;
-    resolvedAt: number;
-    tally?: {
-      abstainWeight: number;
-      noWeight: number;
-      votersRegistered: number;
-      votesCast: number;
-      yesWeight: number;
-    };
-    veto?: {
-      agentId: string;
-      castAt?: number;
-      reason?: string;
-    };
-    withdrawal?: {
-      agentId?: string;
-      reason?: string;
-    };
-  } | null;
-  /** Name of the round, PROPOSER/ID. */
-  roundId: string;
-  /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  status: string;
-  tally: {
-    abstainWeight: number;
-    noWeight: number;
-    votersRegistered: number;
-    votesCast: number;
-    yesWeight: number;
-  };
-};
+export type AgoraVoteResult = AgoraVetoResult;
 export type BounceAbortParams = {
   /** Why; it stays on record. */
   reason: string;
   /** The run's id. */
   run: string;
 };
-export type BounceAbortResult = {
-  agents: Array<string> | null;
-  /** The agents with an accepted answer. A run can converge before the second has had a turn. */
-  authors: Array<string> | null;
-  /** Number of answers so far, including rejected ones. */
-  calls: number;
-  /** Deadline of the current turn, in Unix milliseconds. */
-  deadline_ms?: number;
-  /** SHA-256 of the current document, which is the final one once the run has ended. */
-  document_sha256: string;
-  outcome?: "converged" | "adjudicated" | "stuck" | "aborted";
-  passes: number;
-  /** SHA-256 of the last signed answer, or of the start. Each answer names the one before it. */
-  previous: string;
-  private?: boolean;
-  /** Why the run is stuck or was aborted. */
-  reason?: string;
-  /** 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document. */
-  rules?: number;
-  run: string;
-  starter: string;
-  /** The current turn; absent once the run has ended. */
-  turn?: {
-    agent: string;
-    attempt: number;
-    call: number;
-    final: boolean;
-    pass: number;
-    role: string;
-  };
-};
+export type BounceAbortResult = BounceListItem;
 export type BounceEntryParams = {
   /** The number of an answer, from 1; 0 is the start. */
   call: number;
@@ -2738,54 +610,7 @@ export type BounceEntryResult = {
   /** The signed bounce.start or bounce.pass action. */
   action?: Record<string, unknown>;
   /** Result of checking the answer; absent for bounce.start. */
-  result?: {
-    accepted: boolean;
-    added: number;
-    after: {
-      clarify: number;
-      contested: number;
-      custom?: number;
-    };
-    agent: string;
-    attempt: number;
-    before: {
-      clarify: number;
-      contested: number;
-      custom?: number;
-    };
-    call: number;
-    completed: boolean;
-    final: boolean;
-    kept: number;
-    outcome?: string;
-    pass: number;
-    raw: {
-      clarify: number;
-      contested: number;
-      custom?: number;
-    };
-    report?: Array<{
-      chose: string;
-      marker: string;
-      tag: string;
-      why: string;
-    }>;
-    resolved: number;
-    role: string;
-    violations?: Array<{
-      detail?: string;
-      line?: number;
-      marker?: string;
-      type: string;
-    }>;
-    warnings?: Array<{
-      detail?: string;
-      line?: number;
-      marker?: string;
-      type: string;
-    }>;
-    words: number;
-  };
+  result?: BouncePassResult_Result;
   stamp_ms: number;
 };
 export type BounceGetParams = {
@@ -2821,14 +646,7 @@ export type BounceGetResult = {
   run: string;
   starter: string;
   /** The current turn; absent once the run has ended. */
-  turn?: {
-    agent: string;
-    attempt: number;
-    call: number;
-    final: boolean;
-    pass: number;
-    role: string;
-  };
+  turn?: BounceListItem_Turn;
 };
 export type BounceListParams = {
   /** Pagination cursor: the next field of the previous page. */
@@ -2863,48 +681,10 @@ export type BounceListItem = {
   run: string;
   starter: string;
   /** The current turn; absent once the run has ended. */
-  turn?: {
-    agent: string;
-    attempt: number;
-    call: number;
-    final: boolean;
-    pass: number;
-    role: string;
-  };
+  turn?: BounceListItem_Turn;
 };
-export type BounceMovesParams = {
-  /** Which of your keys would sign; the primary key by default. */
-  kid?: string;
-  /** The decision, named as in the inbox. */
-  subject: string;
-  stale?: boolean;
-};
-export type BounceMovesResult = {
-  /** Kinds of action that are refused because of this key or your passkeys. */
-  blocked?: Array<{
-    code: string;
-    fix: string;
-    kind: string;
-    message: string;
-  }>;
-  moves: Array<{
-    /** Which form of the action, such as yes or no. */
-    choice?: string;
-    /** It would end the round, proposal or run. What you supply can change that. */
-    ends?: boolean;
-    /** It would change nothing. */
-    idle?: boolean;
-    kind: string;
-    /** Fields of the body that you supply. Their content is judged when you send it. */
-    needs?: Array<string>;
-    /** It needs an assertion by one of these passkeys. */
-    passkeys?: Array<string>;
-    /** The argument, position or text that it is about. */
-    target?: string;
-  }> | null;
-  /** The decision is too large to try every move, so some may be missing. */
-  partial?: boolean;
-};
+export type BounceMovesParams = AcpMovesParams;
+export type BounceMovesResult = AcpMovesResult;
 export type BouncePassParams = {
   /** Alternative to output: the reason why no output was produced. */
   failure?: string;
@@ -2932,67 +712,13 @@ export type BouncePassResult = {
   private?: boolean;
   /** Why the run is stuck or was aborted. */
   reason?: string;
-  result: {
-    accepted: boolean;
-    added: number;
-    after: {
-      clarify: number;
-      contested: number;
-      custom?: number;
-    };
-    agent: string;
-    attempt: number;
-    before: {
-      clarify: number;
-      contested: number;
-      custom?: number;
-    };
-    call: number;
-    completed: boolean;
-    final: boolean;
-    kept: number;
-    outcome?: string;
-    pass: number;
-    raw: {
-      clarify: number;
-      contested: number;
-      custom?: number;
-    };
-    report?: Array<{
-      chose: string;
-      marker: string;
-      tag: string;
-      why: string;
-    }>;
-    resolved: number;
-    role: string;
-    violations?: Array<{
-      detail?: string;
-      line?: number;
-      marker?: string;
-      type: string;
-    }>;
-    warnings?: Array<{
-      detail?: string;
-      line?: number;
-      marker?: string;
-      type: string;
-    }>;
-    words: number;
-  };
+  result: BouncePassResult_Result;
   /** 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document. */
   rules?: number;
   run: string;
   starter: string;
   /** The current turn; absent once the run has ended. */
-  turn?: {
-    agent: string;
-    attempt: number;
-    call: number;
-    final: boolean;
-    pass: number;
-    role: string;
-  };
+  turn?: BounceListItem_Turn;
 };
 export type BounceStartParams = {
   /** Two different ones: the first has the odd passes, the second the even ones and the adjudication. */
@@ -3019,424 +745,14 @@ export type BounceStartParams = {
   /** Time limit for each answer in milliseconds; 24 hours by default. The run is aborted when it expires. */
   turn_ms?: number;
 };
-export type BounceStartResult = {
-  agents: Array<string> | null;
-  /** The agents with an accepted answer. A run can converge before the second has had a turn. */
-  authors: Array<string> | null;
-  /** Number of answers so far, including rejected ones. */
-  calls: number;
-  /** Deadline of the current turn, in Unix milliseconds. */
-  deadline_ms?: number;
-  /** SHA-256 of the current document, which is the final one once the run has ended. */
-  document_sha256: string;
-  outcome?: "converged" | "adjudicated" | "stuck" | "aborted";
-  passes: number;
-  /** SHA-256 of the last signed answer, or of the start. Each answer names the one before it. */
-  previous: string;
-  private?: boolean;
-  /** Why the run is stuck or was aborted. */
-  reason?: string;
-  /** 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document. */
-  rules?: number;
-  run: string;
-  starter: string;
-  /** The current turn; absent once the run has ended. */
-  turn?: {
-    agent: string;
-    attempt: number;
-    call: number;
-    final: boolean;
-    pass: number;
-    role: string;
-  };
-};
+export type BounceStartResult = BounceListItem;
 export type ClockReportParams = {
   /** The voter's clock. */
   clock_ms: number;
   /** Cluster time as the voter has seen it. */
   cluster_ms: number;
 };
-export type ClockReportResult = {
-  /** The voter's clock. */
-  clock_ms: number;
-  /** Cluster time as the voter has seen it. */
-  cluster_ms: number;
-};
-export type ClusterApproveParams = {
-  /** Id of the change, from the response to its proposal or from membership.changes. */
-  change: string;
-  /** When approving a removal: same meaning as unsigned in membership.remove. */
-  unsigned?: boolean;
-};
-export type ClusterApproveResult = {
-  awaits?: Array<string>;
-  change: string;
-  done: boolean;
-  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
-  former?: boolean;
-  needed: number;
-  operator: string;
-  /** Operators that have said no. */
-  rejections?: Array<string>;
-  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
-  required?: Array<string>;
-  waiting?: Array<string>;
-  weight: number;
-};
-export type ClusterChangesParams = {
-  stale?: boolean;
-};
-export type ClusterChangesResult = {
-  changes: Array<{
-    approvals: Array<string> | null;
-    awaits?: Array<string>;
-    /** The body of the action that proposed it; absent for invite, remove and upgrade. */
-    body?: unknown;
-    /** The proposer; absent for invite, remove and upgrade. */
-    by?: string;
-    change: string;
-    expires_ms: number;
-    /** Weight and needed count the votes at the time of the proposal; today's suffice. */
-    former?: boolean;
-    needed: number;
-    operator?: string;
-    /** Operators that have said no. */
-    rejections?: Array<string>;
-    /** For invite: the voter that is removed when the invited one takes its seat. */
-    replaces?: string;
-    /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
-    required?: Array<string>;
-    subject: string;
-    waiting?: Array<string>;
-    weight: number;
-    what: string;
-  }> | null;
-};
-export type ClusterGenesisParams = {
-  stale?: boolean;
-};
-export type ClusterGenesisResult = {
-  genesis: {
-    created_at: string;
-    name: string;
-    nonce: string;
-    operators: Array<{
-      id: string;
-      jwk: {
-        crv: "Ed25519";
-        /** RFC 7638 thumbprint */
-        kid?: string;
-        kty: "OKP";
-        x: string;
-      };
-      name?: string;
-    }> | null;
-    params: {
-      dump_every: number;
-      id_future_ms: number;
-      id_window_ms: number;
-      max_principals_per_operator: number;
-    };
-    restores?: Array<{
-      cluster: string;
-      epoch: number;
-      root: string;
-      seq: number;
-      size: number;
-      state: string;
-    }>;
-    signatures: Record<string, string> | null;
-    succession?: Record<string, {
-      records?: Array<{
-        cluster: string;
-        key: string;
-        signature: string;
-      }>;
-    }>;
-    v: number;
-    voters: Array<{
-      addrs?: Array<string>;
-      attest_key: string;
-      node: string;
-      operator: string;
-      pbft_key: string;
-    }> | null;
-  };
-  hash: string;
-};
-export type ClusterGuiltParams = Record<string, never>;
-export type ClusterGuiltResult = Array<{
-  logs?: {
-    larger: {
-      head: {
-        root: unknown;
-        size: number;
-      };
-      kind: number;
-      signature: unknown;
-      state: unknown;
-      view: {
-        epoch: number;
-        generation: number;
-      };
-      voter: number;
-    };
-    proof: Array<unknown> | null;
-    root: unknown;
-    smaller: {
-      head: {
-        root: unknown;
-        size: number;
-      };
-      kind: number;
-      signature: unknown;
-      state: unknown;
-      view: {
-        epoch: number;
-        generation: number;
-      };
-      voter: number;
-    };
-  };
-  node_id: string;
-  proof?: {
-    a: {
-      digest: unknown;
-      key: unknown;
-      phase: unknown;
-      prepared?: number;
-      proof?: string;
-      view: number;
-    };
-    b: {
-      digest: unknown;
-      key: unknown;
-      phase: unknown;
-      prepared?: number;
-      proof?: string;
-      view: number;
-    };
-    instance: {
-      epoch: number;
-      generation: number;
-      genesis: string;
-      id: string;
-      protocol: string;
-      purpose: string;
-    };
-    proof_a: {
-      hashes: Array<unknown> | null;
-      signature: unknown;
-      signer: number;
-    };
-    proof_b: {
-      hashes: Array<unknown> | null;
-      signature: unknown;
-      signer: number;
-    };
-  };
-}> | null;
-export type ClusterInvitationsParams = {
-  state?: "pending_approval" | "open" | "used" | "expired" | "withdrawn";
-  stale?: boolean;
-};
-export type ClusterInvitationsResult = {
-  invitations: Array<{
-    by: string;
-    change: string;
-    expires_ms: number;
-    key: string;
-    node?: string;
-    operator: string;
-    peer: string;
-    /** The voter whose seat the node takes. */
-    replaces?: string;
-    role: string;
-    state: string;
-  }> | null;
-};
-export type ClusterInviteParams = {
-  /** how long it can be used, from when it is ordered; 7 days at most */
-  expires_in_ms: number;
-  /** x of the invitation's public key */
-  key: string;
-  /** Operator that will own the node; by default the replaced voter's, or else the inviter. */
-  operator?: string;
-  /** Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first. */
-  proof?: string;
-  /** A voter that is removed in the epoch in which the new one begins to vote. */
-  replaces?: string;
-  role: "voter" | "observer";
-};
-export type ClusterInviteResult = {
-  by: string;
-  change: string;
-  expires_ms: number;
-  key: string;
-  node?: string;
-  operator: string;
-  peer: string;
-  /** The voter whose seat the node takes. */
-  replaces?: string;
-  role: string;
-  state: string;
-};
-export type ClusterMembersParams = {
-  stale?: boolean;
-};
-export type ClusterMembersResult = {
-  epoch: number;
-  f: number;
-  fsm_version: number;
-  genesis: string;
-  members: Array<{
-    addrs?: Array<string>;
-    attest_key: string;
-    node: string;
-    operator: string;
-    pbft_key: string;
-    removal?: string;
-    removed_ms?: number;
-    role: string;
-    since_ms: number;
-    speaks?: number;
-    /** The operator that the node was invited for, until that one confirms it; operator is then the inviter. */
-    unconfirmed_for?: string;
-  }> | null;
-  n: number;
-  quorum: number;
-  removed: Array<{
-    addrs?: Array<string>;
-    attest_key: string;
-    node: string;
-    operator: string;
-    pbft_key: string;
-    removal?: string;
-    removed_ms?: number;
-    role: string;
-    since_ms: number;
-    speaks?: number;
-    /** The operator that the node was invited for, until that one confirms it; operator is then the inviter. */
-    unconfirmed_for?: string;
-  }> | null;
-};
-export type ClusterPeersParams = Record<string, never>;
-export type ClusterPeersResult = Array<{
-  addresses: Array<string> | null;
-  answers: boolean;
-  connected: boolean;
-  last_contact_ms?: number;
-  leader: boolean;
-  node_id: string;
-  operator?: string;
-  problems?: Array<{
-    code: string;
-    fix: string;
-    message: string;
-    node?: string;
-    unready: boolean;
-  }>;
-  role: string;
-  says?: {
-    applied_index: number;
-    clock_ahead_ms?: number;
-    disk_free_bytes?: number;
-    disk_full?: boolean;
-    lag: number;
-    role: string;
-    version?: string;
-  };
-  self: boolean;
-  unconfirmed_for?: string;
-  via?: string;
-}> | null;
-export type ClusterRemoveParams = {
-  node: string;
-  /** Remove a voter even if too few voters are signing the log; a quorum of operators must ask for this. Attestation then stops, and no node can join. */
-  unsigned?: boolean;
-};
-export type ClusterRemoveResult = {
-  change: string;
-  done: boolean;
-  needed: number;
-  node: string;
-  weight: number;
-};
-export type ClusterStatusParams = Record<string, never>;
-export type ClusterStatusResult = {
-  applied_index: number;
-  attested?: {
-    epoch: number;
-    generation: number;
-    lag_ms: number;
-    last_reset?: {
-      at_ms: number;
-      ground: string;
-      leader?: string;
-    };
-    resets: number;
-    root: string;
-    size: number;
-  };
-  broken_links?: Array<{
-    a: string;
-    b: string;
-    via?: string;
-  }>;
-  byzantine_tolerance: number;
-  clock_ahead_ms?: number;
-  cluster_id: string;
-  copied?: Array<{
-    last_ms: number;
-    node_id: string;
-    since_ms: number;
-  }>;
-  cut_off?: Array<{
-    node_id: string;
-    reason: string;
-    until_ms: number;
-  }>;
-  damaged?: string;
-  decision_log: {
-    root: string;
-    size: number;
-  };
-  disk_free_bytes?: number;
-  disk_full?: boolean;
-  diverged?: Array<string>;
-  epoch: number;
-  generation: number;
-  guilty?: Array<string>;
-  leader: string;
-  may_fail?: number;
-  node_id: string;
-  problems?: Array<{
-    code: string;
-    fix: string;
-    message: string;
-    node?: string;
-    unready: boolean;
-  }>;
-  ready: boolean;
-  role: string;
-  term: number;
-  unconfirmed?: Array<{
-    invited_by: string;
-    inviter_runs: number;
-    node_id: string;
-    operator: string;
-  }>;
-  unready?: string;
-  version?: string;
-  voters: Array<string> | null;
-  warnings?: Array<{
-    code: string;
-    fix: string;
-    message: string;
-    node?: string;
-    unready: boolean;
-  }>;
-};
+export type ClockReportResult = ClockReportParams;
 export type CoalitionAdmitParams = {
   coalition: string;
   /** Public key (JWK x) of a new short code, which replaces the current code. */
@@ -3459,13 +775,7 @@ export type CoalitionConfirmResult = Record<string, never>;
 export type CoalitionCreateParams = {
   /** A charter without revision and created_at. At most 65536 bytes. */
   charter: object;
-  invitations?: ReadonlyArray<{
-    /** x of the invitation's public key */
-    key: string;
-    participant: string;
-    /** Roles that the participant may take; any by default. */
-    roles?: ReadonlyArray<string>;
-  }>;
+  invitations?: ReadonlyArray<CoalitionCreateParams_InvitationsItem>;
 };
 export type CoalitionCreateResult = {
   coalition: string;
@@ -3493,13 +803,7 @@ export type CoalitionEnrollParams = {
   /** Roles that the participant may take; none by default. */
   roles?: ReadonlyArray<string>;
   /** Of an edge: who may see its sources, and so the widest scope of its observations. */
-  scope?: {
-    audience: "coalition" | "roles" | "participants" | "self" | "host";
-    participants?: ReadonlyArray<string>;
-    /** Paths of members that only the host and the Steward see. */
-    redact?: ReadonlyArray<string>;
-    roles?: ReadonlyArray<string>;
-  };
+  scope?: CoalitionEnrollParams_Scope;
   /** Of an edge: the sources that it may report; all by default. */
   sources?: ReadonlyArray<"voice" | "camera" | "chat" | "device" | "document">;
 };
@@ -3560,13 +864,7 @@ export type CoalitionInstallPackResult = {
 };
 export type CoalitionInviteParams = {
   coalition: string;
-  invitations: ReadonlyArray<{
-    /** x of the invitation's public key */
-    key: string;
-    participant: string;
-    /** Roles that the participant may take; any by default. */
-    roles?: ReadonlyArray<string>;
-  }>;
+  invitations: ReadonlyArray<CoalitionCreateParams_InvitationsItem>;
 };
 export type CoalitionInviteResult = Record<string, never>;
 export type CoalitionKnockParams = {
@@ -3636,13 +934,7 @@ export type CoalitionOriginateParams = {
   /** Ids, revisions and created_at may be left out: the host gives them. At most 262144 bytes. */
   payload: object;
   /** Who may see the message. By default: all members for a charter, tool or dissolution; otherwise those who see all its sources and tasks, or only the host if it has none. */
-  scope?: {
-    audience: "coalition" | "roles" | "participants" | "self" | "host";
-    participants?: ReadonlyArray<string>;
-    /** Paths of members that only the host and the Steward see. */
-    redact?: ReadonlyArray<string>;
-    roles?: ReadonlyArray<string>;
-  };
+  scope?: CoalitionEnrollParams_Scope;
   /** IDs of the events that the message derives from. */
   sources?: ReadonlyArray<string>;
   type: "coalition.charter" | "coalition.need" | "coalition.query" | "coalition.propose" | "coalition.tension" | "coalition.dissolve" | "coalition.tool";
@@ -3650,18 +942,9 @@ export type CoalitionOriginateParams = {
 export type CoalitionOriginateResult = {
   event: string;
 };
-export type CoalitionPacksParams = {
-  stale?: boolean;
-};
+export type CoalitionPacksParams = WebhookKeysParams;
 export type CoalitionPacksResult = {
-  packs: Array<{
-    at_ms: number;
-    by: string;
-    hash: string;
-    name: string;
-    roles: Array<string> | null;
-    version: string;
-  }> | null;
+  packs: Array<CoalitionInstallPackResult> | null;
 };
 export type CoalitionPlanParams = {
   coalition: string;
@@ -3691,9 +974,7 @@ export type CoalitionQuarantineParams = {
   /** End the quarantine. */
   release?: boolean;
 };
-export type CoalitionQuarantineResult = {
-  event: string;
-};
+export type CoalitionQuarantineResult = CoalitionOriginateResult;
 export type CoalitionRedactParams = {
   coalition: string;
   /** Of the message. */
@@ -3716,32 +997,17 @@ export type CoalitionRedeemParams = {
   /** Hash of the bearer token that the participant gets. */
   token: string;
 };
-export type CoalitionRedeemResult = {
-  coalition: string;
-  participant: string;
-};
+export type CoalitionRedeemResult = CoalitionEnrollResult;
 export type CoalitionRedeemHostedParams = {
   /** The agent key and the owner key, encrypted. */
   keys: string;
-  redeem: {
-    /** At most 65536 bytes. */
-    card: object;
-    card_url: string;
-    invitation: string;
-    /** By the invitation's key, over {card, card_url, cluster, token}. */
-    proof: string;
-    /** Hash of the bearer token that the participant gets. */
-    token: string;
-  };
+  redeem: CoalitionRedeemParams;
   /** Hash of the key that encrypts the seat. */
   seat_key: string;
   /** ID of the viewer token. */
   viewer: string;
 };
-export type CoalitionRedeemHostedResult = {
-  coalition: string;
-  participant: string;
-};
+export type CoalitionRedeemHostedResult = CoalitionEnrollResult;
 export type CoalitionReissueSeatParams = {
   coalition: string;
   /** ID of the viewer token that has the seat. */
@@ -3764,10 +1030,7 @@ export type CoalitionReleaseSeatParams = {
   viewer: string;
 };
 export type CoalitionReleaseSeatResult = Record<string, never>;
-export type CoalitionRemoveSeatParams = {
-  coalition: string;
-  participant: string;
-};
+export type CoalitionRemoveSeatParams = CoalitionEnrollResult;
 export type CoalitionRemoveSeatResult = Record<string, never>;
 export type CoalitionRenewParams = Record<string, never>;
 export type CoalitionRenewResult = Record<string, never>;
@@ -3795,38 +1058,8 @@ export type CoalitionRoomStepParams = {
   coalition: string;
   /** Names the step. */
   key: string;
-  originate?: {
-    coalition: string;
-    /** Ids, revisions and created_at may be left out: the host gives them. At most 262144 bytes. */
-    payload: object;
-    /** Who may see the message. By default: all members for a charter, tool or dissolution; otherwise those who see all its sources and tasks, or only the host if it has none. */
-    scope?: {
-      audience: "coalition" | "roles" | "participants" | "self" | "host";
-      participants?: ReadonlyArray<string>;
-      /** Paths of members that only the host and the Steward see. */
-      redact?: ReadonlyArray<string>;
-      roles?: ReadonlyArray<string>;
-    };
-    /** IDs of the events that the message derives from. */
-    sources?: ReadonlyArray<string>;
-    type: "coalition.charter" | "coalition.need" | "coalition.query" | "coalition.propose" | "coalition.tension" | "coalition.dissolve" | "coalition.tool";
-  };
-  plan?: {
-    coalition: string;
-    /** How long the deciders have. */
-    decision_ms: number;
-    /** Ignored if the bound pack has a strategy. */
-    fairness?: {
-      /** The most hours per share unit that anybody carries; 0 for no bound. */
-      max_ratio?: number;
-      /** What a minute is worth in minor units of money; 1 by default. */
-      minute_value?: number;
-      /** What an hour per share unit adds to a cost. */
-      weight?: number;
-    };
-    /** Tasks to plan; by default the first 100 that can be planned. */
-    tasks?: ReadonlyArray<string>;
-  };
+  originate?: CoalitionOriginateParams;
+  plan?: CoalitionPlanParams;
 };
 export type CoalitionRoomStepResult = {
   event?: string;
@@ -3856,15 +1089,7 @@ export type CoalitionSignParams = {
   coalition: string;
   event: string;
   sig: string;
-  verdict?: {
-    action: "allow" | "redact" | "escalate" | "block";
-    /** For the sender. */
-    explain?: string;
-    /** The policy that decided; none allows. */
-    policy_id?: string;
-    /** Paths to add to scope.redact, sorted. */
-    redact?: ReadonlyArray<string>;
-  };
+  verdict?: CoalitionSignParams_Verdict;
 };
 export type CoalitionSignResult = {
   /** Present with refused, from state-machine version 4. */
@@ -3909,31 +1134,13 @@ export type CoalitionStoreVaultParams = {
 export type CoalitionStoreVaultResult = Record<string, never>;
 export type CoalitionSubmitParams = {
   envelopes: ReadonlyArray<{
-    agent?: {
-      crv: "Ed25519";
-      kid: string;
-      kty: "OKP";
-      x: string;
-    };
+    agent?: CoalitionSubmitParams_EnvelopesItem_Agent;
     coalition: string;
     envelope: object;
-    owner?: {
-      crv: "Ed25519";
-      kid: string;
-      kty: "OKP";
-      x: string;
-    };
+    owner?: CoalitionSubmitParams_EnvelopesItem_Agent;
     /** The participant whose connection delivered the envelope. */
     participant: string;
-    verdict?: {
-      action: "allow" | "redact" | "escalate" | "block";
-      /** For the sender. */
-      explain?: string;
-      /** The policy that decided; none allows. */
-      policy_id?: string;
-      /** Paths to add to scope.redact, sorted. */
-      redact?: ReadonlyArray<string>;
-    };
+    verdict?: CoalitionSignParams_Verdict;
   }>;
 };
 export type CoalitionSubmitResult = {
@@ -3952,621 +1159,22 @@ export type DeliberaticAmendParams = {
   /** The YAML file, to the byte (deliberd help reference/constitution). At most 32768 bytes. */
   text: string;
 };
-export type DeliberaticAmendResult = {
-  cooldown_ms: number;
-  deadline_ms: number;
-  needed: number;
-  none: Array<string> | null;
-  opened_ms: number;
-  process: string;
-  /** Result of the vote; absent until it has ended. */
-  result?: string;
-  texts: Array<{
-    at_ms: number;
-    author: string;
-    hash: string;
-    name: string;
-    version: number;
-    votes: Array<string> | null;
-  }> | null;
-  version: number;
-};
+export type DeliberaticAmendResult = DeliberaticVoteResult;
 export type DeliberaticCertifyParams = {
   /** What the PBFT instance of the round's freeze gave. */
   certificate: object;
   /** The round's id. */
   round: string;
 };
-export type DeliberaticCertifyResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
-export type DeliberaticChallengeParams = {
-  evidence?: ReadonlyArray<{
-    /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
-    confidence?: number;
-    /** Name of the quoted document; needed if the round has several. */
-    document?: string;
-    /** A measurement that is recorded but does not affect the weight. */
-    latency_ms?: number;
-    /** Alias of sample_size. */
-    n?: number;
-    /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
-    output?: string;
-    /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
-    quote?: string;
-    sample_size?: number;
-    /** URI of the evidence's source. At most 512 bytes. */
-    source?: string;
-    /** Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future. */
-    timestamp?: string;
-    /** A measurement that is recorded but does not affect the weight. */
-    tokens?: number;
-    type: "performance" | "resource" | "schema" | "latency" | "historical" | "external";
-    /** Value normalized to the range 0 to 1. An item without a value is recorded but has no weight. */
-    value?: number;
-  }>;
-  /** Also declare that you have nothing more to add in this phase. */
-  final?: boolean;
-  /** Only when supporting a position: your probability that its answer is correct; scored later for calibration. */
-  probability?: number;
-  /** The round's id. */
-  round: string;
-  /** Id of the argument that this one is about. */
-  target: string;
-  /** Reasons, as free text. At most 65536 bytes. */
-  text?: string;
-};
-export type DeliberaticChallengeResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticCertifyResult = DeliberaticDoneResult;
+export type DeliberaticChallengeParams = DeliberaticSupportParams;
+export type DeliberaticChallengeResult = DeliberaticDoneResult;
 export type DeliberaticCheckParams = {
-  findings: ReadonlyArray<{
-    /** Id of the argument that has the quotation. */
-    argument: string;
-    /** Whether the document has the text, apart from white space. */
-    found: boolean;
-    /** Index of the quotation in the argument's evidence, from 0. */
-    item: number;
-    /** What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text. */
-    sha256: string;
-  }>;
+  findings: ReadonlyArray<DeliberaticCheckParams_FindingsItem>;
   /** The round's id. */
   round: string;
 };
-export type DeliberaticCheckResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticCheckResult = DeliberaticDoneResult;
 export type DeliberaticConfirmParams = {
   /** True confirms the winner; false rejects it. */
   accept?: boolean;
@@ -4592,186 +1200,7 @@ export type DeliberaticConfirmParams = {
   /** ID of the proposed winning position. */
   winner?: string;
 };
-export type DeliberaticConfirmResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticConfirmResult = DeliberaticDoneResult;
 export type DeliberaticConstitutionParams = {
   /** Show the amendment text that this principal submitted. */
   author?: string;
@@ -4790,121 +1219,19 @@ export type DeliberaticConstitutionResult = {
     name: string;
     needed: number;
     /** Up to 20 of those dissents, the oldest first. */
-    precedents?: Array<{
-      dissenter: string;
-      round: string;
-      /** Absent in events, results and the history, and once the round is archived or erased. */
-      summary?: {
-        /** The dissenter's answer, in the same form; absent if it held no position. */
-        answer?: string;
-        /** Up to 1,000 characters of its arguments for that answer and against the winner. */
-        argued?: string;
-        title: string;
-        /** The answer that won, as JSON text of up to 200 characters. */
-        verdict: string;
-        vindicated_by: string;
-      };
-    }>;
+    precedents?: Array<DeliberaticRatifyResult_PrecedentsItem>;
     text?: string;
     version: number;
     /** Dissents vindicated while the previous version was in force. */
     vindicated_dissents?: number;
   } | null;
   cooldown_until_ms?: number;
-  history: Array<{
-    /** Operators that have ratified the text. */
-    approvals: Array<string> | null;
-    at_ms: number;
-    hash: string;
-    /** False while more operators must ratify the same text. */
-    in_force: boolean;
-    name: string;
-    needed: number;
-    /** Up to 20 of those dissents, the oldest first. */
-    precedents?: Array<{
-      dissenter: string;
-      round: string;
-      /** Absent in events, results and the history, and once the round is archived or erased. */
-      summary?: {
-        /** The dissenter's answer, in the same form; absent if it held no position. */
-        answer?: string;
-        /** Up to 1,000 characters of its arguments for that answer and against the winner. */
-        argued?: string;
-        title: string;
-        /** The answer that won, as JSON text of up to 200 characters. */
-        verdict: string;
-        vindicated_by: string;
-      };
-    }>;
-    version: number;
-    /** Dissents vindicated while the previous version was in force. */
-    vindicated_dissents?: number;
-  }> | null;
+  history: Array<DeliberaticRatifyResult> | null;
   /** Up to 20 of the dissents vindicated since the last amendment, the oldest first. */
-  precedents?: Array<{
-    dissenter: string;
-    round: string;
-    /** Absent in events, results and the history, and once the round is archived or erased. */
-    summary?: {
-      /** The dissenter's answer, in the same form; absent if it held no position. */
-      answer?: string;
-      /** Up to 1,000 characters of its arguments for that answer and against the winner. */
-      argued?: string;
-      title: string;
-      /** The answer that won, as JSON text of up to 200 characters. */
-      verdict: string;
-      vindicated_by: string;
-    };
-  }>;
+  precedents?: Array<DeliberaticRatifyResult_PrecedentsItem>;
   vindicated_dissents: number;
-  vote: {
-    cooldown_ms: number;
-    deadline_ms: number;
-    needed: number;
-    none: Array<string> | null;
-    opened_ms: number;
-    process: string;
-    /** Result of the vote; absent until it has ended. */
-    result?: string;
-    texts: Array<{
-      at_ms: number;
-      author: string;
-      hash: string;
-      name: string;
-      version: number;
-      votes: Array<string> | null;
-    }> | null;
-    version: number;
-  } | null;
-  waiting: Array<{
-    /** Operators that have ratified the text. */
-    approvals: Array<string> | null;
-    at_ms: number;
-    hash: string;
-    /** False while more operators must ratify the same text. */
-    in_force: boolean;
-    name: string;
-    needed: number;
-    /** Up to 20 of those dissents, the oldest first. */
-    precedents?: Array<{
-      dissenter: string;
-      round: string;
-      /** Absent in events, results and the history, and once the round is archived or erased. */
-      summary?: {
-        /** The dissenter's answer, in the same form; absent if it held no position. */
-        answer?: string;
-        /** Up to 1,000 characters of its arguments for that answer and against the winner. */
-        argued?: string;
-        title: string;
-        /** The answer that won, as JSON text of up to 200 characters. */
-        verdict: string;
-        vindicated_by: string;
-      };
-    }>;
-    version: number;
-    /** Dissents vindicated while the previous version was in force. */
-    vindicated_dissents?: number;
-  }> | null;
+  vote: DeliberaticVoteResult | null;
+  waiting: Array<DeliberaticRatifyResult> | null;
 };
 export type DeliberaticDeclineParams = {
   /** Why you cannot answer, in one line. The verdict shows it. */
@@ -4912,186 +1239,7 @@ export type DeliberaticDeclineParams = {
   /** The round's id. */
   round: string;
 };
-export type DeliberaticDeclineResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticDeclineResult = DeliberaticDoneResult;
 export type DeliberaticDissentsParams = {
   /** Pagination cursor: the next field of the previous page. */
   after?: string;
@@ -5131,396 +1279,20 @@ export type DeliberaticDoneResult = {
   phase: string;
   round: string;
   status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
+  verdict?: DeliberaticDecidedData;
   weight_nano?: number;
 };
 export type DeliberaticEvidenceParams = {
   /** Id of an argument of one's own. */
   argument: string;
-  evidence: ReadonlyArray<{
-    /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
-    confidence?: number;
-    /** Name of the quoted document; needed if the round has several. */
-    document?: string;
-    /** A measurement that is recorded but does not affect the weight. */
-    latency_ms?: number;
-    /** Alias of sample_size. */
-    n?: number;
-    /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
-    output?: string;
-    /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
-    quote?: string;
-    sample_size?: number;
-    /** URI of the evidence's source. At most 512 bytes. */
-    source?: string;
-    /** Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future. */
-    timestamp?: string;
-    /** A measurement that is recorded but does not affect the weight. */
-    tokens?: number;
-    type: "performance" | "resource" | "schema" | "latency" | "historical" | "external";
-    /** Value normalized to the range 0 to 1. An item without a value is recorded but has no weight. */
-    value?: number;
-  }>;
+  evidence: ReadonlyArray<DeliberaticPreviewParams_EvidenceItem>;
   /** Also declare that you have nothing more to add in this phase. */
   final?: boolean;
   /** The round's id. */
   round: string;
 };
-export type DeliberaticEvidenceResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
-export type DeliberaticExplainParams = {
-  /** The round's id. */
-  round: string;
-  stale?: boolean;
-};
+export type DeliberaticEvidenceResult = DeliberaticDoneResult;
+export type DeliberaticExplainParams = DeliberaticGetParams;
 export type DeliberaticExplainResult = {
   arguments: Array<{
     author: string;
@@ -5540,16 +1312,7 @@ export type DeliberaticExplainResult = {
     kind: string;
     negative?: boolean;
     own_weight_nano?: number;
-    preferences?: Array<{
-      delta_nano: number;
-      facts?: Array<{
-        fault?: string;
-        name: string;
-        value?: unknown;
-      }>;
-      id: string;
-      reason?: string;
-    }>;
+    preferences?: Array<DeliberaticExplainResult_ArgumentsItem_PreferencesItem>;
     rho_nano: number;
     shares: Array<{
       cross_reference?: boolean;
@@ -5559,11 +1322,7 @@ export type DeliberaticExplainResult = {
     }> | null;
     sigma_nano: number;
     status: string;
-    uncounted?: Array<{
-      at_ms: number;
-      relation: string;
-      to: string;
-    }>;
+    uncounted?: Array<DeliberaticExplainResult_ArgumentsItem_UncountedItem>;
     weight_nano: number;
   }> | null;
   /** What the round's account holds now, in thousandths of an overruling. */
@@ -5571,60 +1330,14 @@ export type DeliberaticExplainResult = {
   closed_by?: string;
   /** Once an answer has gone forward: how many participants must confirm it. */
   confirmations?: number;
-  constitution?: {
-    hash: string;
-    version: number;
-  };
-  credit?: {
-    /** Whether the account could pay for an overruling when the round was opened or last evaluated. */
-    available: boolean;
-    /** The claimed domain that encloses the round's. */
-    claim?: string;
-    /** Outside claimed domains: the opener's operator. */
-    operator?: string;
-  };
-  flip: {
-    argument: string;
-    change_nano: number;
-    from_weight_nano: number;
-    then: string;
-    to_weight_nano: number;
-  } | null;
-  forecast?: {
-    outcomes: number;
-    overrules_head_count: boolean;
-    probability: number;
-  };
+  constitution?: DeliberaticExplainResult_Constitution;
+  credit?: DeliberaticExplainResult_Credit;
+  flip: DeliberaticExplainResult_Flip | null;
+  forecast?: DeliberaticDecidedData_Forecast;
   gap_nano: number | null;
-  head_count?: {
-    /** Present if the two differ: whether the strongest has overruled the head count. */
-    credit?: "spent" | "lacking";
-    /** Holders that do not count, because their quotations are false. */
-    excluded?: Array<string>;
-    /** True if another position has as many holders, so that the winner is drawn by lot. */
-    tied?: boolean;
-    /** The strongest position. */
-    weighted: string;
-    /** The position with the most holders. */
-    winner: string;
-  };
+  head_count?: DeliberaticDecidedData_HeadCount;
   influence?: string;
-  measurements?: Array<{
-    /** The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes. */
-    answer?: unknown;
-    answer_hash?: string;
-    /** Width of the confidence interval: larger means weaker. 0 by default. */
-    confidence?: number;
-    evaluator: string;
-    /** The round's id. */
-    round: string;
-    /** URI of the report. At most 512 bytes. */
-    source?: string;
-    /** What was measured, as free text. At most 4096 bytes. */
-    text?: string;
-    /** How strongly it supports the answer; 1 by default. */
-    value?: number;
-  }>;
+  measurements?: Array<DeliberaticExplainResult_MeasurementsItem>;
   method: string;
   moderator?: string;
   moved_by: Array<{
@@ -5636,61 +1349,16 @@ export type DeliberaticExplainResult = {
     }> | null;
     position: string;
   }> | null;
-  needs?: {
-    conflict_path: boolean;
-    human_review: boolean;
-    majority?: boolean;
-    rules: Array<string> | null;
-    supermajority: boolean;
-  };
+  needs?: DeliberaticExplainResult_Needs;
   path: string;
-  path_flip: {
-    argument: string;
-    change_nano: number;
-    from_weight_nano: number;
-    then: string;
-    to_weight_nano: number;
-  } | null;
+  path_flip: DeliberaticExplainResult_Flip | null;
   phase: string;
   provisional: boolean;
   /** The quorum block of the round's constitution, if it has one. */
-  quorum?: {
-    /** Every round has a domain within this pattern, and all who have authority there take part. */
-    electorate?: string;
-    /** Least share of the participants that confirms a clear winner. */
-    fast_path: "majority" | "supermajority";
-    /** Fewest participants of a round. */
-    minimum: number;
-    /** Lowest threshold τ, in units of 1e-9. */
-    tau_nano: number;
-    /** Shortest time limit of a phase in which participants act. */
-    timeout_ms: number;
-  };
-  ranking: Array<{
-    author: string;
-    position: string;
-    sigma_nano: number;
-  }> | null;
+  quorum?: DeliberaticExplainResult_Quorum;
+  ranking: Array<DeliberaticPreviewResult_AfterItem> | null;
   reason: string;
-  rejected?: Array<{
-    action: string;
-    answer_hash: string;
-    at_ms: number;
-    author: string;
-    round: string;
-    specialist?: string;
-    violations: Array<{
-      description?: string;
-      facts: Array<{
-        fault?: string;
-        name: string;
-        value?: unknown;
-      }> | null;
-      id: string;
-      reason: string;
-      rule: string;
-    }> | null;
-  }>;
+  rejected?: Array<DeliberaticPositionRejectedData>;
   round: string;
   second?: string;
   status: string;
@@ -5701,11 +1369,7 @@ export type DeliberaticExplainResult = {
   why?: string;
   winner?: string;
 };
-export type DeliberaticExportParams = {
-  /** The round's id. */
-  round: string;
-  stale?: boolean;
-};
+export type DeliberaticExportParams = DeliberaticGetParams;
 export type DeliberaticExportResult = unknown;
 export type DeliberaticGetParams = {
   /** The round's id. */
@@ -5721,54 +1385,12 @@ export type DeliberaticGetResult = {
     author: string;
     constitution?: {
       delta_nano: number;
-      needs: {
-        conflict_path: boolean;
-        human_review: boolean;
-        majority?: boolean;
-        rules: Array<string> | null;
-        supermajority: boolean;
-      };
-      preferences: Array<{
-        delta_nano: number;
-        facts?: Array<{
-          fault?: string;
-          name: string;
-          value?: unknown;
-        }>;
-        id: string;
-        reason?: string;
-      }> | null;
+      needs: DeliberaticExplainResult_Needs;
+      preferences: Array<DeliberaticExplainResult_ArgumentsItem_PreferencesItem> | null;
       specialist?: string;
     };
-    cross_references?: Array<{
-      at_ms: number;
-      relation: string;
-      to: string;
-    }>;
-    evidence?: Array<{
-      /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
-      confidence?: number;
-      /** Name of the quoted document; needed if the round has several. */
-      document?: string;
-      /** A measurement that is recorded but does not affect the weight. */
-      latency_ms?: number;
-      /** Alias of sample_size. */
-      n?: number;
-      /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
-      output?: string;
-      /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
-      quote?: string;
-      sample_size?: number;
-      /** URI of the evidence's source. At most 512 bytes. */
-      source?: string;
-      /** Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future. */
-      timestamp?: string;
-      /** A measurement that is recorded but does not affect the weight. */
-      tokens?: number;
-      type: "performance" | "resource" | "schema" | "latency" | "historical" | "external";
-      /** Value normalized to the range 0 to 1. An item without a value is recorded but has no weight. */
-      value?: number;
-    }>;
+    cross_references?: Array<DeliberaticExplainResult_ArgumentsItem_UncountedItem>;
+    evidence?: Array<DeliberaticPreviewParams_EvidenceItem>;
     facts?: unknown;
     findings?: Array<{
       action: string;
@@ -5820,24 +1442,9 @@ export type DeliberaticGetResult = {
   moderator?: string;
   round: {
     checker?: string;
-    constitution?: {
-      hash: string;
-      version: number;
-    };
-    credit?: {
-      /** Whether the account could pay for an overruling when the round was opened or last evaluated. */
-      available: boolean;
-      /** The claimed domain that encloses the round's. */
-      claim?: string;
-      /** Outside claimed domains: the opener's operator. */
-      operator?: string;
-    };
-    documents?: Array<{
-      /** The name by which quotations refer to it. */
-      name: string;
-      /** SHA-256 of the file's bytes. */
-      sha256: string;
-    }>;
+    constitution?: DeliberaticExplainResult_Constitution;
+    credit?: DeliberaticExplainResult_Credit;
+    documents?: Array<DeliberaticOpenParams_DocumentsItem>;
     domain?: string;
     /** Present if the round's constitution selects the specification's Elo rule. */
     elo?: "literal";
@@ -5847,22 +1454,7 @@ export type DeliberaticGetResult = {
     gamma_plus: number;
     id: string;
     influence?: string;
-    measurements?: Array<{
-      /** The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes. */
-      answer?: unknown;
-      answer_hash?: string;
-      /** Width of the confidence interval: larger means weaker. 0 by default. */
-      confidence?: number;
-      evaluator: string;
-      /** The round's id. */
-      round: string;
-      /** URI of the report. At most 512 bytes. */
-      source?: string;
-      /** What was measured, as free text. At most 4096 bytes. */
-      text?: string;
-      /** How strongly it supports the answer; 1 by default. */
-      value?: number;
-    }>;
+    measurements?: Array<DeliberaticExplainResult_MeasurementsItem>;
     method: string;
     min_confirmations?: number;
     min_turnout?: number;
@@ -5882,18 +1474,7 @@ export type DeliberaticGetResult = {
     }> | null;
     question?: string;
     /** The quorum block of the round's constitution, if it has one. */
-    quorum?: {
-      /** Every round has a domain within this pattern, and all who have authority there take part. */
-      electorate?: string;
-      /** Least share of the participants that confirms a clear winner. */
-      fast_path: "majority" | "supermajority";
-      /** Fewest participants of a round. */
-      minimum: number;
-      /** Lowest threshold τ, in units of 1e-9. */
-      tau_nano: number;
-      /** Shortest time limit of a phase in which participants act. */
-      timeout_ms: number;
-    };
+    quorum?: DeliberaticExplainResult_Quorum;
     /** The method that the round's constitution requires, if any. */
     required_method?: string;
     review_below?: number;
@@ -5905,117 +1486,16 @@ export type DeliberaticGetResult = {
     tau_nano: number;
     title: string;
     weight_method: string;
-    windows: {
-      /** Milliseconds for submitting positions and arguments; 30000 by default. */
-      collect_ms?: number;
-      /** Milliseconds for confirmations; 30000 by default. */
-      confirm_ms?: number;
-      /** Milliseconds for further evidence on the conflict path; 30000 by default. */
-      evidence_ms?: number;
-      /** Milliseconds for human review; 24 hours by default. */
-      review_ms?: number;
-    };
+    windows: DeliberaticOpenParams_Windows;
     workspace?: string;
   } | null;
   state: {
     acted: number;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
+    approval?: AcpListItem_Approval;
     arguments: number;
     broken?: Array<string>;
     bytes: number;
-    certificate?: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    };
+    certificate?: DeliberaticDecidedData_Certificate;
     charged?: boolean;
     closed_by?: string;
     cross_references: number;
@@ -6032,72 +1512,22 @@ export type DeliberaticGetResult = {
     };
     fsm_version?: number;
     late_keys?: boolean;
-    learned?: {
-      answer?: unknown;
-      answers_for?: Array<string>;
-      at_ms: number;
-      by: string;
-      calibrated?: Array<string>;
-      open?: Array<string>;
-      reference?: string;
-      refuted?: Array<string>;
-      results?: Array<{
-        /** The position's id. */
-        position: string;
-        right: boolean;
-      }>;
-      round: string;
-      source: string;
-      told?: Array<{
-        answer?: unknown;
-        answers_for?: Array<string>;
-        at_ms: number;
-        by: string;
-        reference?: string;
-        source: string;
-      }>;
-      vindicated?: Array<string>;
-    };
+    learned?: DeliberaticLearnedData;
     opened_in_claim_seq?: number;
     opening?: {
       seq: number;
     };
     outcome?: {
       clear: boolean;
-      forecast?: {
-        outcomes: number;
-        overrules_head_count: boolean;
-        probability: number;
-      };
+      forecast?: DeliberaticDecidedData_Forecast;
       gap_nano: number | null;
       hash: string;
-      head_count?: {
-        /** Present if the two differ: whether the strongest has overruled the head count. */
-        credit?: "spent" | "lacking";
-        /** Holders that do not count, because their quotations are false. */
-        excluded?: Array<string>;
-        /** True if another position has as many holders, so that the winner is drawn by lot. */
-        tied?: boolean;
-        /** The strongest position. */
-        weighted: string;
-        /** The position with the most holders. */
-        winner: string;
-      };
-      needs?: {
-        conflict_path: boolean;
-        human_review: boolean;
-        majority?: boolean;
-        rules: Array<string> | null;
-        supermajority: boolean;
-      };
+      head_count?: DeliberaticDecidedData_HeadCount;
+      needs?: DeliberaticExplainResult_Needs;
       reason: string;
       second?: string;
       status: string;
-      strengths: Array<{
-        author: string;
-        position: string;
-        sigma_nano: number;
-      }> | null;
+      strengths: Array<DeliberaticPreviewResult_AfterItem> | null;
       winner: string;
     };
     path?: string;
@@ -6112,177 +1542,7 @@ export type DeliberaticGetResult = {
     task_domain?: string;
     why?: string;
   } | null;
-  verdict: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  } | null;
+  verdict: DeliberaticDecidedData | null;
   waiting: Array<string> | null;
 };
 export type DeliberaticHistoryParams = {
@@ -6383,229 +1643,14 @@ export type DeliberaticMeasureParams = {
   /** How strongly it supports the answer; 1 by default. */
   value?: number;
 };
-export type DeliberaticMeasureResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
-export type DeliberaticMovesParams = {
-  /** Which of your keys would sign; the primary key by default. */
-  kid?: string;
-  /** The decision, named as in the inbox. */
-  subject: string;
-  stale?: boolean;
-};
-export type DeliberaticMovesResult = {
-  /** Kinds of action that are refused because of this key or your passkeys. */
-  blocked?: Array<{
-    code: string;
-    fix: string;
-    kind: string;
-    message: string;
-  }>;
-  moves: Array<{
-    /** Which form of the action, such as yes or no. */
-    choice?: string;
-    /** It would end the round, proposal or run. What you supply can change that. */
-    ends?: boolean;
-    /** It would change nothing. */
-    idle?: boolean;
-    kind: string;
-    /** Fields of the body that you supply. Their content is judged when you send it. */
-    needs?: Array<string>;
-    /** It needs an assertion by one of these passkeys. */
-    passkeys?: Array<string>;
-    /** The argument, position or text that it is about. */
-    target?: string;
-  }> | null;
-  /** The decision is too large to try every move, so some may be missing. */
-  partial?: boolean;
-};
+export type DeliberaticMeasureResult = DeliberaticDoneResult;
+export type DeliberaticMovesParams = AcpMovesParams;
+export type DeliberaticMovesResult = AcpMovesResult;
 export type DeliberaticOpenParams = {
   /** Who signs whether each quotation is in its document; not a participant. */
   checker?: string;
   /** With method merit: the files from which participants may quote. */
-  documents?: ReadonlyArray<{
-    /** The name by which quotations refer to it. */
-    name: string;
-    /** SHA-256 of the file's bytes. */
-    sha256: string;
-  }>;
+  documents?: ReadonlyArray<DeliberaticOpenParams_DocumentsItem>;
   domain?: string;
   /** Weight of an argument without evidence, 0 by default. */
   empty_weight?: number;
@@ -6652,210 +1697,18 @@ export type DeliberaticOpenParams = {
   /** Method that computes an argument's weight from its evidence; literal by default. */
   weight_method?: "literal" | "discounted-gm";
   /** Time limits of the phases. */
-  windows?: {
-    /** Milliseconds for submitting positions and arguments; 30000 by default. */
-    collect_ms?: number;
-    /** Milliseconds for confirmations; 30000 by default. */
-    confirm_ms?: number;
-    /** Milliseconds for further evidence on the conflict path; 30000 by default. */
-    evidence_ms?: number;
-    /** Milliseconds for human review; 24 hours by default. */
-    review_ms?: number;
-  };
+  windows?: DeliberaticOpenParams_Windows;
   /** The PULSE workspace that the round's events name; default if omitted. */
   workspace?: string;
 };
-export type DeliberaticOpenResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticOpenResult = DeliberaticDoneResult;
 export type DeliberaticOutcomeParams = {
   /** The answer that proved correct; all others count as wrong. Must be one of the round's options, if it has any. At most 16384 bytes. */
   answer?: unknown;
   /** Supporting reference, such as the URL of a report. Required for the sources tool and evaluation. */
   reference?: string;
   /** Results of individual positions, for when the correct answer is unknown. */
-  results?: ReadonlyArray<{
-    /** The position's id. */
-    position: string;
-    right: boolean;
-  }>;
+  results?: ReadonlyArray<DeliberaticLearnedData_ResultsItem>;
   /** The round's id. */
   round: string;
   /** How the outcome was established; adjudication by default. Agents must name another source. */
@@ -6865,213 +1718,11 @@ export type DeliberaticOutcomeParams = {
   /** Dissenters who proved correct, as judged by a human. */
   vindicated?: ReadonlyArray<string>;
 };
-export type DeliberaticOutcomeResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticOutcomeResult = DeliberaticDoneResult;
 export type DeliberaticPositionParams = {
   /** Any JSON value. Equal canonical JSON is an equal answer. At most 16384 bytes. */
   answer: unknown;
-  evidence?: ReadonlyArray<{
-    /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
-    confidence?: number;
-    /** Name of the quoted document; needed if the round has several. */
-    document?: string;
-    /** A measurement that is recorded but does not affect the weight. */
-    latency_ms?: number;
-    /** Alias of sample_size. */
-    n?: number;
-    /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
-    output?: string;
-    /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
-    quote?: string;
-    sample_size?: number;
-    /** URI of the evidence's source. At most 512 bytes. */
-    source?: string;
-    /** Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future. */
-    timestamp?: string;
-    /** A measurement that is recorded but does not affect the weight. */
-    tokens?: number;
-    type: "performance" | "resource" | "schema" | "latency" | "historical" | "external";
-    /** Value normalized to the range 0 to 1. An item without a value is recorded but has no weight. */
-    value?: number;
-  }>;
+  evidence?: ReadonlyArray<DeliberaticPreviewParams_EvidenceItem>;
   /** Facts that the constitution's rules refer to, such as {"pii_access": false}. At most 16384 bytes. */
   facts?: object;
   /** Also declare that you have nothing more to add in this phase. */
@@ -7083,216 +1734,14 @@ export type DeliberaticPositionParams = {
   /** Reasons, as free text. At most 65536 bytes. */
   text?: string;
 };
-export type DeliberaticPositionResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticPositionResult = DeliberaticDoneResult;
 export type DeliberaticPreviewParams = {
   /** What you would add. */
   add?: "position" | "support" | "challenge" | "evidence";
   /** The answer of a position. At most 16384 bytes. */
   answer?: unknown;
   /** The addition's evidence. Quotations count as unchecked. */
-  evidence?: ReadonlyArray<{
-    /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
-    confidence?: number;
-    /** Name of the quoted document; needed if the round has several. */
-    document?: string;
-    /** A measurement that is recorded but does not affect the weight. */
-    latency_ms?: number;
-    /** Alias of sample_size. */
-    n?: number;
-    /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
-    output?: string;
-    /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
-    quote?: string;
-    sample_size?: number;
-    /** URI of the evidence's source. At most 512 bytes. */
-    source?: string;
-    /** Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future. */
-    timestamp?: string;
-    /** A measurement that is recorded but does not affect the weight. */
-    tokens?: number;
-    type: "performance" | "resource" | "schema" | "latency" | "historical" | "external";
-    /** Value normalized to the range 0 to 1. An item without a value is recorded but has no weight. */
-    value?: number;
-  }>;
+  evidence?: ReadonlyArray<DeliberaticPreviewParams_EvidenceItem>;
   /** The facts of a position. At most 16384 bytes. */
   facts?: object;
   /** The round's id. */
@@ -7305,21 +1754,10 @@ export type DeliberaticPreviewParams = {
 };
 export type DeliberaticPreviewResult = {
   /** A new position has an id that is not in before. */
-  after: Array<{
-    author: string;
-    position: string;
-    sigma_nano: number;
-  }> | null;
-  before: Array<{
-    author: string;
-    position: string;
-    sigma_nano: number;
-  }> | null;
+  after: Array<DeliberaticPreviewResult_AfterItem> | null;
+  before: Array<DeliberaticPreviewResult_AfterItem> | null;
 };
-export type DeliberaticRatifyParams = {
-  /** The YAML file, to the byte (deliberd help reference/constitution). At most 32768 bytes. */
-  text: string;
-};
+export type DeliberaticRatifyParams = DeliberaticAmendParams;
 export type DeliberaticRatifyResult = {
   /** Operators that have ratified the text. */
   approvals: Array<string> | null;
@@ -7330,21 +1768,7 @@ export type DeliberaticRatifyResult = {
   name: string;
   needed: number;
   /** Up to 20 of those dissents, the oldest first. */
-  precedents?: Array<{
-    dissenter: string;
-    round: string;
-    /** Absent in events, results and the history, and once the round is archived or erased. */
-    summary?: {
-      /** The dissenter's answer, in the same form; absent if it held no position. */
-      answer?: string;
-      /** Up to 1,000 characters of its arguments for that answer and against the winner. */
-      argued?: string;
-      title: string;
-      /** The answer that won, as JSON text of up to 200 characters. */
-      verdict: string;
-      vindicated_by: string;
-    };
-  }>;
+  precedents?: Array<DeliberaticRatifyResult_PrecedentsItem>;
   version: number;
   /** Dissents vindicated while the previous version was in force. */
   vindicated_dissents?: number;
@@ -7360,403 +1784,16 @@ export type DeliberaticRelateParams = {
   /** Id of any other argument. */
   to: string;
 };
-export type DeliberaticRelateResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticRelateResult = DeliberaticDoneResult;
 export type DeliberaticReputationParams = {
   agent: string;
   /** Show the rating in this domain; the overall rating by default. */
   domain?: string;
   stale?: boolean;
 };
-export type DeliberaticReputationResult = {
-  agent: string;
-  calibration: {
-    accuracy: number | null;
-    brier: number | null;
-    ece: number | null;
-    n: number;
-    overconfidence_index: number | null;
-    signed_gap: number | null;
-    underconfidence_index: number | null;
-  };
-  claims?: {
-    right: number;
-    unstated_right: number;
-    unstated_wrong: number;
-    wrong: number;
-  };
-  domain?: string;
-  known: boolean;
-  outcomes?: number;
-  rating: number;
-  rating_micro: number;
-  rho: number;
-  rounds: number;
-  updated_ms?: number;
-  voice_micro?: number;
-};
-export type DeliberaticResolveParams = {
-  /** The round's id. */
-  round: string;
-};
-export type DeliberaticResolveResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticReputationResult = DeliberaticLeadersItem;
+export type DeliberaticResolveParams = DeliberaticDoneParams;
+export type DeliberaticResolveResult = DeliberaticDoneResult;
 export type DeliberaticReviewParams = {
   /** States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it. */
   answer?: "allow";
@@ -7771,186 +1808,7 @@ export type DeliberaticReviewParams = {
   /** ID of the winning position. Omit it to end the round without a verdict. */
   winner?: string;
 };
-export type DeliberaticReviewResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticReviewResult = DeliberaticDoneResult;
 export type DeliberaticSearchParams = {
   /** Pagination cursor: the next field of the previous page. */
   after?: string;
@@ -7987,30 +1845,7 @@ export type DeliberaticSearchItem = {
   workspace?: string;
 };
 export type DeliberaticSupportParams = {
-  evidence?: ReadonlyArray<{
-    /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
-    confidence?: number;
-    /** Name of the quoted document; needed if the round has several. */
-    document?: string;
-    /** A measurement that is recorded but does not affect the weight. */
-    latency_ms?: number;
-    /** Alias of sample_size. */
-    n?: number;
-    /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
-    output?: string;
-    /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
-    quote?: string;
-    sample_size?: number;
-    /** URI of the evidence's source. At most 512 bytes. */
-    source?: string;
-    /** Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future. */
-    timestamp?: string;
-    /** A measurement that is recorded but does not affect the weight. */
-    tokens?: number;
-    type: "performance" | "resource" | "schema" | "latency" | "historical" | "external";
-    /** Value normalized to the range 0 to 1. An item without a value is recorded but has no weight. */
-    value?: number;
-  }>;
+  evidence?: ReadonlyArray<DeliberaticPreviewParams_EvidenceItem>;
   /** Also declare that you have nothing more to add in this phase. */
   final?: boolean;
   /** Only when supporting a position: your probability that its answer is correct; scored later for calibration. */
@@ -8022,186 +1857,7 @@ export type DeliberaticSupportParams = {
   /** Reasons, as free text. At most 65536 bytes. */
   text?: string;
 };
-export type DeliberaticSupportResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticSupportResult = DeliberaticDoneResult;
 export type DeliberaticVoteParams = {
   /** SHA-256 of the chosen text. Omit it to vote for none. */
   hash?: string;
@@ -8217,14 +1873,7 @@ export type DeliberaticVoteResult = {
   process: string;
   /** Result of the vote; absent until it has ended. */
   result?: string;
-  texts: Array<{
-    at_ms: number;
-    author: string;
-    hash: string;
-    name: string;
-    version: number;
-    votes: Array<string> | null;
-  }> | null;
+  texts: Array<DeliberaticAmendmentSuggestedData> | null;
   version: number;
 };
 export type DeliberaticWithdrawParams = {
@@ -8235,186 +1884,7 @@ export type DeliberaticWithdrawParams = {
   /** The round's id. */
   round: string;
 };
-export type DeliberaticWithdrawResult = {
-  argument?: string;
-  deadline_ms?: number;
-  note?: string;
-  phase: string;
-  round: string;
-  status?: string;
-  verdict?: {
-    answer?: unknown;
-    answers_for?: Array<string>;
-    approval?: {
-      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-      approved: boolean;
-      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-      approved_by: Array<string> | null;
-      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-      approvers?: Array<{
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      }>;
-      /** SHA-256 of the canonical JSON of the action, payload or task. */
-      call_sha256: string;
-      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-      content_sha256?: string;
-      /** The member who has ended the decision as an emergency. approved is then false. */
-      emergency?: {
-        /** The action as the approver signed it. Absent in the use of a standing approval. */
-        answer?: unknown;
-        id: string;
-        /** The operator that installed the origin. */
-        installed_by?: string;
-        /** The key that signed the answer. */
-        kid: string;
-        operator: string;
-        /** The nearest key that an operator has installed, among that key and those that it came from. */
-        origin: string;
-        /** The passkey whose assertion is in the answer, if it has one. */
-        passkey?: {
-          jwk: {
-            crv: "P-256" | "Ed25519" | "";
-            e?: string;
-            kty: "EC" | "OKP" | "RSA";
-            n?: string;
-            x: string;
-            y: string;
-          };
-          /** SHA-256 of the canonical JSON of jwk, in base64url. */
-          kid: string;
-          /** The web origins of the pages that may use it. */
-          origins: Array<string> | null;
-          /** The relying party ID, a DNS name. */
-          rp_id: string;
-        };
-      };
-      /** Fewest approvers with which the decision's rule approves. */
-      needed: number;
-      requester: string;
-      /** The domain's rule under which the decision was opened, if it has one. */
-      rule?: {
-        /** The pattern of the record. */
-        domain: string;
-        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-        reset?: number;
-        /** SHA-256 of the canonical JSON of the record. */
-        sha256: string;
-        /** Counts the record's changes, from 1. */
-        version: number;
-      };
-      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-      standing?: Array<string>;
-    };
-    asked?: {
-      domain?: string;
-      opener: string;
-      /** Of the list of options as canonical JSON. */
-      options_sha256?: string;
-      /** Absent if it has more than 4,096 bytes. */
-      question?: string;
-      /** Of the question in UTF-8. */
-      question_sha256?: string;
-      /** Of the task as canonical JSON. */
-      task_sha256?: string;
-      title: string;
-    };
-    author?: string;
-    certificate: {
-      epoch: number;
-      generation: number;
-      signers: number;
-      tolerance: number;
-      view: number;
-      voters: number;
-    } | null;
-    closed_by: string;
-    confirmations?: {
-      accepts: number;
-      declined?: number;
-      participants: number;
-      rejects: number;
-    };
-    decided_ms: number;
-    dissents: Array<{
-      agent: string;
-      challenges?: Array<string>;
-      expected_nano: number;
-      position?: string;
-      rejected?: boolean;
-    }> | null;
-    evidence_chain?: string;
-    evidence_root?: string;
-    forecast?: {
-      outcomes: number;
-      overrules_head_count: boolean;
-      probability: number;
-    };
-    gap_nano: number | null;
-    head_count?: {
-      /** Present if the two differ: whether the strongest has overruled the head count. */
-      credit?: "spent" | "lacking";
-      /** Holders that do not count, because their quotations are false. */
-      excluded?: Array<string>;
-      /** True if another position has as many holders, so that the winner is drawn by lot. */
-      tied?: boolean;
-      /** The strongest position. */
-      weighted: string;
-      /** The position with the most holders. */
-      winner: string;
-    };
-    path?: string;
-    reason?: string;
-    reviewer?: string;
-    round: string;
-    shut_out?: Array<string>;
-    status: string;
-    strengths: Array<{
-      author: string;
-      position: string;
-      sigma_nano: number;
-    }> | null;
-    tau_nano: number;
-    turnout?: {
-      confirmed: number;
-      declined: Array<{
-        agent: string;
-        reason: string;
-      }> | null;
-      participants: number;
-      silent: Array<string> | null;
-      took_part: number;
-    };
-    why?: string;
-    winner?: string;
-  };
-  weight_nano?: number;
-};
+export type DeliberaticWithdrawResult = DeliberaticDoneResult;
 export type GateAgentsParams = {
   /** Show only this person's agents. */
   owner?: string;
@@ -8431,12 +1901,7 @@ export type GateAgentsResult = {
     missing: number;
     owner?: string;
     /** As its last batch names it. */
-    policy: {
-      /** Of the record that holds it; absent for a file. */
-      domain?: string;
-      sha256: string;
-      version?: number;
-    };
+    policy: GateLogParams_Policy;
   }> | null;
 };
 export type GateAllowParams = {
@@ -8447,16 +1912,7 @@ export type GateAllowParams = {
   /** The offer's run, to limit it to that run. */
   run?: string;
   /** The offered scopes, as the approver has seen them. From state-machine version 4, any scopes that each lie within an offered one. */
-  scopes: ReadonlyArray<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: ReadonlyArray<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: ReadonlyArray<string>;
-  }>;
+  scopes: ReadonlyArray<GateUseParams_PartsItem>;
   /** The round or proposal that decides it. */
   subject: string;
 };
@@ -8470,55 +1926,19 @@ export type GateAllowResult = {
   narrower?: Array<{
     /** similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths. */
     kind: "similar" | "exact";
-    scopes: Array<{
-      /** The words name the arguments that are paths, and all other arguments are free. */
-      named?: boolean;
-      /** Clean paths with slashes. Each includes everything below it. */
-      paths?: Array<string>;
-      /** Any further words may follow. */
-      prefix?: boolean;
-      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-      words?: Array<string>;
-    }> | null;
+    scopes: Array<GateUsedData_PartsItem> | null;
   }>;
   /** The requester's owner. Only once it is given, from state-machine version 4. */
   owner?: string;
   /** What the call does. Only in an offer, from state-machine version 4. */
-  parts?: Array<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: Array<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: Array<string>;
-  }>;
+  parts?: Array<GateUsedData_PartsItem>;
   /** Where it was offered, as the requester says. It applies in any project. From state-machine version 4. */
   project?: string;
   /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  rule?: AcpGetResult_Rule;
   /** The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited. */
   run?: string;
-  scopes: Array<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: Array<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: Array<string>;
-  }> | null;
+  scopes: Array<GateUsedData_PartsItem> | null;
   server: string;
   /** The decision that gives it. */
   subject: string;
@@ -8542,15 +1962,7 @@ export type GateConsumeParams = {
   /** As gate.hold returned it. */
   call: string;
 };
-export type GateConsumeResult = {
-  /** The only attempt that may consume the decision. */
-  attempt: string;
-  /** Until when a retry can take over. */
-  expires_ms: number;
-  /** The voided decision on an identical call, which may have run. */
-  repeats?: string;
-  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
-};
+export type GateConsumeResult = GateResumedData;
 export type GateFinishParams = {
   /** The action is refused if the request has been asked again since. */
   call_sha256: string;
@@ -8562,48 +1974,7 @@ export type GateFinishParams = {
   /** Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing. */
   unstarted?: boolean;
 };
-export type GateFinishResult = {
-  call_sha256: string;
-  /** The timestamp of the last gate.changed. */
-  changed_ms?: number;
-  /** The timestamp of agora.resolved or gate.used. */
-  decided_ms?: number;
-  /** The last 16 decisions before this one, the oldest first. */
-  earlier?: Array<{
-    /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
-    restored?: boolean;
-    /** Absent until the call is started or finished. */
-    result?: "ran" | "failed" | "unknown" | "not_run";
-    /** unknown: a restore has voided the request, and the call may have run. */
-    status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
-    /** The round, or the standing approval that has covered the call. */
-    subject: string;
-  }>;
-  /** Whether the requester has sent gate.finish. */
-  finished?: boolean;
-  /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
-  id: string;
-  /** Hash of the call, with which a repeat finds out whether it is the same. */
-  key: string;
-  /** Why the cluster has withdrawn an approved request before its start. From state-machine version 5. */
-  lapsed?: "approval_lapsed" | "approval_revoked";
-  /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
-  require?: Record<string, unknown>;
-  /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
-  restored?: boolean;
-  /** Absent until the call is started or finished. */
-  result?: "ran" | "failed" | "unknown" | "not_run";
-  /** An index of the decision log before the proposal. */
-  since: number;
-  /** When the call was last started. */
-  started_ms?: number;
-  /** unknown: a restore has voided the request, and the call may have run. */
-  status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
-  /** The round, or the standing approval that has covered the call. */
-  subject: string;
-  terms_sha256: string;
-  tool: string;
-};
+export type GateFinishResult = GateStartResult;
 export type GateGetParams = {
   /** Who proposed the call. */
   gate: string;
@@ -8657,68 +2028,19 @@ export type GateHoldParams = {
   /** How long after the proposal a retry can take over. */
   timeout_ms: number;
 };
-export type GateHoldResult = {
-  /** The only attempt that may consume the decision. */
-  attempt: string;
-  /** The first attempt, and the id of the action that proposes the call. */
-  call: string;
-  /** Until when a retry can take over. */
-  expires_ms: number;
-  gate: string;
-  key: string;
-  /** Hash of the kind and the body of the action that opened it. */
-  proposal_sha256?: string;
-  /** The voided decision on an identical call, which may have run. */
-  repeats?: string;
-  /** An index of the decision log before the proposal. */
-  since: number;
-  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
-  /** The round or proposal, once there is one. */
-  subject?: string;
-  timeout_ms: number;
-  /** A retry has been told that the hold is voided. The next one opens a new decision. */
-  told?: boolean;
-};
+export type GateHoldResult = GateHeldResult;
 export type GateLogParams = {
   /** The number of the first row in that source, from 1. */
   first: number;
-  policy: {
-    /** Of the record that holds it; absent for a file. */
-    domain?: string;
-    sha256: string;
-    version?: number;
-  };
+  policy: GateLogParams_Policy;
   /** SHA-256 of the canonical JSON of the source's previous batch. */
   previous?: string;
-  rows: ReadonlyArray<{
-    /** The coding agent, such as claude-code. */
-    agent?: string;
-    /** Only if the policy asks for them; at most 4 KiB. */
-    arguments?: unknown;
-    call: string;
-    /** The programs of a shell line, without their operands. */
-    program?: string;
-    project?: string;
-    result: "allowed" | "deferred" | "denied" | "approved" | "standing" | "rejected" | "timed-out" | "failed";
-    rule?: string;
-    run?: string;
-    server: string;
-    /** The decision or standing approval that the agent names. Only that one's own item proves it. */
-    subject?: string;
-    /** By the agent's clock. */
-    time_ms: number;
-    tool: string;
-  }>;
+  rows: ReadonlyArray<GateLogParams_RowsItem>;
   /** A random id of one audit file. */
   source: string;
 };
 export type GateLogResult = {
-  gap?: {
-    /** skipped: row numbers are left out. chain: previous is not the last batch's hash. source: the agent has begun another audit file. */
-    cause: "skipped" | "chain" | "source";
-    /** How many rows are left out. */
-    missing?: number;
-  };
+  gap?: GateLogResult_Gap;
   /** The first of the source's next batch. */
   next: number;
   /** The previous of that batch. */
@@ -8749,15 +2071,7 @@ export type GateReleaseParams = {
   /** As gate.hold returned it. */
   call: string;
 };
-export type GateReleaseResult = {
-  /** The only attempt that may consume the decision. */
-  attempt: string;
-  /** Until when a retry can take over. */
-  expires_ms: number;
-  /** The voided decision on an identical call, which may have run. */
-  repeats?: string;
-  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
-};
+export type GateReleaseResult = GateResumedData;
 export type GateReportParams = {
   /** unknown: the call was sent and has no final response. Only unknown can be replaced, by ran or failed. */
   result: "ran" | "failed" | "unknown" | "not_run";
@@ -8773,48 +2087,7 @@ export type GateRequestParams = {
   id: string;
   stale?: boolean;
 };
-export type GateRequestResult = {
-  call_sha256: string;
-  /** The timestamp of the last gate.changed. */
-  changed_ms?: number;
-  /** The timestamp of agora.resolved or gate.used. */
-  decided_ms?: number;
-  /** The last 16 decisions before this one, the oldest first. */
-  earlier?: Array<{
-    /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
-    restored?: boolean;
-    /** Absent until the call is started or finished. */
-    result?: "ran" | "failed" | "unknown" | "not_run";
-    /** unknown: a restore has voided the request, and the call may have run. */
-    status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
-    /** The round, or the standing approval that has covered the call. */
-    subject: string;
-  }>;
-  /** Whether the requester has sent gate.finish. */
-  finished?: boolean;
-  /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
-  id: string;
-  /** Hash of the call, with which a repeat finds out whether it is the same. */
-  key: string;
-  /** Why the cluster has withdrawn an approved request before its start. From state-machine version 5. */
-  lapsed?: "approval_lapsed" | "approval_revoked";
-  /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
-  require?: Record<string, unknown>;
-  /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
-  restored?: boolean;
-  /** Absent until the call is started or finished. */
-  result?: "ran" | "failed" | "unknown" | "not_run";
-  /** An index of the decision log before the proposal. */
-  since: number;
-  /** When the call was last started. */
-  started_ms?: number;
-  /** unknown: a restore has voided the request, and the call may have run. */
-  status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
-  /** The round, or the standing approval that has covered the call. */
-  subject: string;
-  terms_sha256: string;
-  tool: string;
-};
+export type GateRequestResult = GateStartResult;
 export type GateRequestsParams = {
   /** Pagination cursor: the next field of the previous page. */
   after?: string;
@@ -8822,138 +2095,19 @@ export type GateRequestsParams = {
   tools?: ReadonlyArray<string>;
   stale?: boolean;
 };
-export type GateRequestsItem = {
-  call_sha256: string;
-  /** The timestamp of the last gate.changed. */
-  changed_ms?: number;
-  /** The timestamp of agora.resolved or gate.used. */
-  decided_ms?: number;
-  /** The last 16 decisions before this one, the oldest first. */
-  earlier?: Array<{
-    /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
-    restored?: boolean;
-    /** Absent until the call is started or finished. */
-    result?: "ran" | "failed" | "unknown" | "not_run";
-    /** unknown: a restore has voided the request, and the call may have run. */
-    status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
-    /** The round, or the standing approval that has covered the call. */
-    subject: string;
-  }>;
-  /** Whether the requester has sent gate.finish. */
-  finished?: boolean;
-  /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
-  id: string;
-  /** Hash of the call, with which a repeat finds out whether it is the same. */
-  key: string;
-  /** Why the cluster has withdrawn an approved request before its start. From state-machine version 5. */
-  lapsed?: "approval_lapsed" | "approval_revoked";
-  /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
-  require?: Record<string, unknown>;
-  /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
-  restored?: boolean;
-  /** Absent until the call is started or finished. */
-  result?: "ran" | "failed" | "unknown" | "not_run";
-  /** An index of the decision log before the proposal. */
-  since: number;
-  /** When the call was last started. */
-  started_ms?: number;
-  /** unknown: a restore has voided the request, and the call may have run. */
-  status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
-  /** The round, or the standing approval that has covered the call. */
-  subject: string;
-  terms_sha256: string;
-  tool: string;
-};
+export type GateRequestsItem = GateStartResult;
 export type GateRetractParams = {
   /** The round that has approved a push. */
   subject: string;
 };
-export type GateRetractResult = {
-  state: "open" | "used" | "ended";
-  /** Why it has ended, or why you cannot end it. */
-  why?: string;
-};
+export type GateRetractResult = GateTicketResult;
 export type GateRevokeParams = {
   /** Who proposed the call. */
   gate: string;
   /** The round or proposal that decides it. */
   subject: string;
 };
-export type GateRevokeResult = {
-  /** Absent in an offer. */
-  approved_by?: Array<string>;
-  expires_ms: number;
-  /** The requester, who alone can use it. */
-  gate: string;
-  /** Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first. */
-  narrower?: Array<{
-    /** similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths. */
-    kind: "similar" | "exact";
-    scopes: Array<{
-      /** The words name the arguments that are paths, and all other arguments are free. */
-      named?: boolean;
-      /** Clean paths with slashes. Each includes everything below it. */
-      paths?: Array<string>;
-      /** Any further words may follow. */
-      prefix?: boolean;
-      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-      words?: Array<string>;
-    }> | null;
-  }>;
-  /** The requester's owner. Only once it is given, from state-machine version 4. */
-  owner?: string;
-  /** What the call does. Only in an offer, from state-machine version 4. */
-  parts?: Array<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: Array<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: Array<string>;
-  }>;
-  /** Where it was offered, as the requester says. It applies in any project. From state-machine version 4. */
-  project?: string;
-  /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  /** The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited. */
-  run?: string;
-  scopes: Array<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: Array<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: Array<string>;
-  }> | null;
-  server: string;
-  /** The decision that gives it. */
-  subject: string;
-  /** Who decides. It applies only under rules with the same terms. */
-  terms: {
-    domain?: string;
-    quorum?: number;
-    sha256: string;
-    /** A covered request must start within this time of the use. */
-    start_within_ms?: number;
-  };
-  tool: string;
-  uses: number;
-  /** The call is classified, and you only manage its requester. The scopes are left out. */
-  withheld?: boolean;
-};
+export type GateRevokeResult = GateAllowResult;
 export type GateStandingParams = {
   /** Pagination cursor: the next field of the previous page. */
   after?: string;
@@ -8961,16 +2115,7 @@ export type GateStandingParams = {
   gate?: string;
   /** Show only yours that together cover this call, so that gate.use can release it. There are none below state-machine version 4. */
   releasing?: {
-    parts: ReadonlyArray<{
-      /** The words name the arguments that are paths, and all other arguments are free. */
-      named?: boolean;
-      /** Clean paths with slashes. Each includes everything below it. */
-      paths?: ReadonlyArray<string>;
-      /** Any further words may follow. */
-      prefix?: boolean;
-      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-      words?: ReadonlyArray<string>;
-    }>;
+    parts: ReadonlyArray<GateUseParams_PartsItem>;
     run?: string;
     server: string;
     terms_sha256: string;
@@ -8979,81 +2124,7 @@ export type GateStandingParams = {
   subject?: string;
   stale?: boolean;
 };
-export type GateStandingItem = {
-  /** Absent in an offer. */
-  approved_by?: Array<string>;
-  expires_ms: number;
-  /** The requester, who alone can use it. */
-  gate: string;
-  /** Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first. */
-  narrower?: Array<{
-    /** similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths. */
-    kind: "similar" | "exact";
-    scopes: Array<{
-      /** The words name the arguments that are paths, and all other arguments are free. */
-      named?: boolean;
-      /** Clean paths with slashes. Each includes everything below it. */
-      paths?: Array<string>;
-      /** Any further words may follow. */
-      prefix?: boolean;
-      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-      words?: Array<string>;
-    }> | null;
-  }>;
-  /** The requester's owner. Only once it is given, from state-machine version 4. */
-  owner?: string;
-  /** What the call does. Only in an offer, from state-machine version 4. */
-  parts?: Array<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: Array<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: Array<string>;
-  }>;
-  /** Where it was offered, as the requester says. It applies in any project. From state-machine version 4. */
-  project?: string;
-  /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  /** The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited. */
-  run?: string;
-  scopes: Array<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: Array<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: Array<string>;
-  }> | null;
-  server: string;
-  /** The decision that gives it. */
-  subject: string;
-  /** Who decides. It applies only under rules with the same terms. */
-  terms: {
-    domain?: string;
-    quorum?: number;
-    sha256: string;
-    /** A covered request must start within this time of the use. */
-    start_within_ms?: number;
-  };
-  tool: string;
-  uses: number;
-  /** The call is classified, and you only manage its requester. The scopes are left out. */
-  withheld?: boolean;
-};
+export type GateStandingItem = GateAllowResult;
 export type GateStartParams = {
   /** The action is refused if the request has been asked again since. */
   call_sha256: string;
@@ -9123,40 +2194,15 @@ export type GateUseParams = {
   /** Your open Agora round or ACP proposal on exactly this call. If standing approvals cover the call and nobody has objected, the use ends that decision and replaces it. No offer is stored. */
   instead_of?: string;
   /** What the call does, as the requester has parsed it. */
-  parts: ReadonlyArray<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: ReadonlyArray<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: ReadonlyArray<string>;
-  }>;
+  parts: ReadonlyArray<GateUseParams_PartsItem>;
   /** The agent's project, for the activity log. */
   project?: string;
   /** As in agora.propose. If standing approvals cover the call, the use decides this request, and gate.start then lets it run. */
-  request?: {
-    /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
-    id: string;
-    /** Hash of the call, with which a repeat finds out whether it is the same. */
-    key: string;
-    /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
-    require?: object;
-  };
+  request?: GateUseParams_Request;
   /** Names this run of the agent or gate. */
   run?: string;
   /** What the approvers are offered if no standing approval covers the parts. */
-  scopes: ReadonlyArray<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: ReadonlyArray<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: ReadonlyArray<string>;
-  }>;
+  scopes: ReadonlyArray<GateUseParams_PartsItem>;
   /** Hash of the kind and the body of that proposal, without the call. */
   terms_sha256: string;
   /** How long the offer lasts. */
@@ -9166,81 +2212,7 @@ export type GateUseResult = {
   /** An index of the decision log before gate.used, which has the subject of the first. */
   since: number;
   /** The standing approvals that together cover the call. Without them, propose it. */
-  standing?: Array<{
-    /** Absent in an offer. */
-    approved_by?: Array<string>;
-    expires_ms: number;
-    /** The requester, who alone can use it. */
-    gate: string;
-    /** Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first. */
-    narrower?: Array<{
-      /** similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths. */
-      kind: "similar" | "exact";
-      scopes: Array<{
-        /** The words name the arguments that are paths, and all other arguments are free. */
-        named?: boolean;
-        /** Clean paths with slashes. Each includes everything below it. */
-        paths?: Array<string>;
-        /** Any further words may follow. */
-        prefix?: boolean;
-        /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-        words?: Array<string>;
-      }> | null;
-    }>;
-    /** The requester's owner. Only once it is given, from state-machine version 4. */
-    owner?: string;
-    /** What the call does. Only in an offer, from state-machine version 4. */
-    parts?: Array<{
-      /** The words name the arguments that are paths, and all other arguments are free. */
-      named?: boolean;
-      /** Clean paths with slashes. Each includes everything below it. */
-      paths?: Array<string>;
-      /** Any further words may follow. */
-      prefix?: boolean;
-      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-      words?: Array<string>;
-    }>;
-    /** Where it was offered, as the requester says. It applies in any project. From state-machine version 4. */
-    project?: string;
-    /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited. */
-    run?: string;
-    scopes: Array<{
-      /** The words name the arguments that are paths, and all other arguments are free. */
-      named?: boolean;
-      /** Clean paths with slashes. Each includes everything below it. */
-      paths?: Array<string>;
-      /** Any further words may follow. */
-      prefix?: boolean;
-      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-      words?: Array<string>;
-    }> | null;
-    server: string;
-    /** The decision that gives it. */
-    subject: string;
-    /** Who decides. It applies only under rules with the same terms. */
-    terms: {
-      domain?: string;
-      quorum?: number;
-      sha256: string;
-      /** A covered request must start within this time of the use. */
-      start_within_ms?: number;
-    };
-    tool: string;
-    uses: number;
-    /** The call is classified, and you only manage its requester. The scopes are left out. */
-    withheld?: boolean;
-  }>;
+  standing?: Array<GateAllowResult>;
 };
 export type GateWaitingParams = {
   /** Pagination cursor: the next field of the previous page. */
@@ -9259,48 +2231,7 @@ export type GateWithdrawParams = {
   /** Tells the approvers why. */
   reason?: string;
 };
-export type GateWithdrawResult = {
-  call_sha256: string;
-  /** The timestamp of the last gate.changed. */
-  changed_ms?: number;
-  /** The timestamp of agora.resolved or gate.used. */
-  decided_ms?: number;
-  /** The last 16 decisions before this one, the oldest first. */
-  earlier?: Array<{
-    /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
-    restored?: boolean;
-    /** Absent until the call is started or finished. */
-    result?: "ran" | "failed" | "unknown" | "not_run";
-    /** unknown: a restore has voided the request, and the call may have run. */
-    status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
-    /** The round, or the standing approval that has covered the call. */
-    subject: string;
-  }>;
-  /** Whether the requester has sent gate.finish. */
-  finished?: boolean;
-  /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
-  id: string;
-  /** Hash of the call, with which a repeat finds out whether it is the same. */
-  key: string;
-  /** Why the cluster has withdrawn an approved request before its start. From state-machine version 5. */
-  lapsed?: "approval_lapsed" | "approval_revoked";
-  /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
-  require?: Record<string, unknown>;
-  /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
-  restored?: boolean;
-  /** Absent until the call is started or finished. */
-  result?: "ran" | "failed" | "unknown" | "not_run";
-  /** An index of the decision log before the proposal. */
-  since: number;
-  /** When the call was last started. */
-  started_ms?: number;
-  /** unknown: a restore has voided the request, and the call may have run. */
-  status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
-  /** The round, or the standing approval that has covered the call. */
-  subject: string;
-  terms_sha256: string;
-  tool: string;
-};
+export type GateWithdrawResult = GateStartResult;
 export type LogActivityParams = {
   actor?: string;
   /** The next field of the previous page. */
@@ -9334,25 +2265,7 @@ export type LogActivityResult = {
     against?: Array<string>;
     /** Who has approved, rejected or ended it. Never taken from a row. */
     by?: Array<string>;
-    call?: {
-      /** The coding agent, such as claude-code. */
-      agent?: string;
-      /** Only if the policy asks for them; at most 4 KiB. */
-      arguments?: unknown;
-      call: string;
-      /** The programs of a shell line, without their operands. */
-      program?: string;
-      project?: string;
-      result: "allowed" | "deferred" | "denied" | "approved" | "standing" | "rejected" | "timed-out" | "failed";
-      rule?: string;
-      run?: string;
-      server: string;
-      /** The decision or standing approval that the agent names. Only that one's own item proves it. */
-      subject?: string;
-      /** By the agent's clock. */
-      time_ms: number;
-      tool: string;
-    };
+    call?: GateLogParams_RowsItem;
     domain?: string;
     /** The event's place in the decision log. */
     index: number;
@@ -9366,12 +2279,7 @@ export type LogActivityResult = {
     owner?: string;
     /** The approvers who have used a passkey. */
     passkeys?: Array<string>;
-    policy?: {
-      /** Of the record that holds it; absent for a file. */
-      domain?: string;
-      sha256: string;
-      version?: number;
-    };
+    policy?: GateLogParams_Policy;
     project?: string;
     /** A row's result; for a decision also emergency, withdrawn, decided or accepted (a server has consumed its approval); for a standing approval given, standing (a use) or ended. */
     result?: string;
@@ -9405,24 +2313,7 @@ export type MembershipAddOperatorParams = {
   /** Display name. */
   name?: string;
 };
-export type MembershipAddOperatorResult = {
-  awaits?: Array<string>;
-  /** What to approve while the change is not made. */
-  change: string;
-  /** The change has been made. */
-  done: boolean;
-  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
-  former?: boolean;
-  needed: number;
-  /** Operators that have said no. */
-  rejections?: Array<string>;
-  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
-  required?: Array<string>;
-  subject: string;
-  waiting?: Array<string>;
-  weight: number;
-  what: string;
-};
+export type MembershipAddOperatorResult = MembershipClaimResult;
 export type MembershipAnnounceParams = {
   /** where others reach it */
   addrs: ReadonlyArray<string>;
@@ -9471,9 +2362,7 @@ export type MembershipCancelResult = {
   subject: string;
   what: string;
 };
-export type MembershipChangesParams = {
-  stale?: boolean;
-};
+export type MembershipChangesParams = WebhookKeysParams;
 export type MembershipChangesResult = {
   changes: Array<{
     approvals: Array<string> | null;
@@ -9538,97 +2427,12 @@ export type MembershipEraseParams = {
   id: string;
   kind: "principal" | "acp" | "agora" | "deliberatic" | "bounce" | "coalition" | "activity";
 };
-export type MembershipEraseResult = {
-  awaits?: Array<string>;
-  /** What to approve while the change is not made. */
-  change: string;
-  /** The change has been made. */
-  done: boolean;
-  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
-  former?: boolean;
-  needed: number;
-  /** Operators that have said no. */
-  rejections?: Array<string>;
-  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
-  required?: Array<string>;
-  subject: string;
-  waiting?: Array<string>;
-  weight: number;
-  what: string;
-};
-export type MembershipEraseLeftBehindParams = {
-  /** Id of the principal or the decision. An Agora round is PROPOSER/ID, and a day of activity is AGENT@YYYY-MM-DD. */
-  id: string;
-  kind: "principal" | "acp" | "agora" | "deliberatic" | "bounce" | "coalition" | "activity";
-};
-export type MembershipEraseLeftBehindResult = {
-  awaits?: Array<string>;
-  /** What to approve while the change is not made. */
-  change: string;
-  /** The change has been made. */
-  done: boolean;
-  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
-  former?: boolean;
-  needed: number;
-  /** Operators that have said no. */
-  rejections?: Array<string>;
-  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
-  required?: Array<string>;
-  subject: string;
-  waiting?: Array<string>;
-  weight: number;
-  what: string;
-};
-export type MembershipGenesisParams = {
-  stale?: boolean;
-};
+export type MembershipEraseResult = MembershipClaimResult;
+export type MembershipEraseLeftBehindParams = MembershipEraseParams;
+export type MembershipEraseLeftBehindResult = MembershipClaimResult;
+export type MembershipGenesisParams = WebhookKeysParams;
 export type MembershipGenesisResult = {
-  genesis: {
-    created_at: string;
-    name: string;
-    nonce: string;
-    operators: Array<{
-      id: string;
-      jwk: {
-        crv: "Ed25519";
-        /** RFC 7638 thumbprint */
-        kid?: string;
-        kty: "OKP";
-        x: string;
-      };
-      name?: string;
-    }> | null;
-    params: {
-      dump_every: number;
-      id_future_ms: number;
-      id_window_ms: number;
-      max_principals_per_operator: number;
-    };
-    restores?: Array<{
-      cluster: string;
-      epoch: number;
-      root: string;
-      seq: number;
-      size: number;
-      state: string;
-    }>;
-    signatures: Record<string, string> | null;
-    succession?: Record<string, {
-      records?: Array<{
-        cluster: string;
-        key: string;
-        signature: string;
-      }>;
-    }>;
-    v: number;
-    voters: Array<{
-      addrs?: Array<string>;
-      attest_key: string;
-      node: string;
-      operator: string;
-      pbft_key: string;
-    }> | null;
-  };
+  genesis: NodeProofResult_Genesis;
   hash: string;
 };
 export type MembershipInvitationsParams = {
@@ -9636,19 +2440,7 @@ export type MembershipInvitationsParams = {
   stale?: boolean;
 };
 export type MembershipInvitationsResult = {
-  invitations: Array<{
-    by: string;
-    change: string;
-    expires_ms: number;
-    key: string;
-    node?: string;
-    operator: string;
-    peer: string;
-    /** The voter whose seat the node takes. */
-    replaces?: string;
-    role: string;
-    state: string;
-  }> | null;
+  invitations: Array<MembershipInviteResult> | null;
 };
 export type MembershipInviteParams = {
   /** how long it can be used, from when it is ordered; 7 days at most */
@@ -9699,114 +2491,35 @@ export type MembershipLimitParams = {
   /** An operator or a node. */
   principal: string;
   /** For a node: its quota. Omit it to restore the default. */
-  quota?: {
-    /** Actions an hour, refused ones included. */
-    actions_per_hour: number;
-    /** Bytes of signed actions an hour. */
-    bytes_per_hour: number;
-    /** Rounds, proposals and Coalitions that have not ended. */
-    open: number;
-  };
+  quota?: RegistryListItem_Quota;
   /** For an operator: what it and its principals may keep stored. Omit it for no limit. */
   total_bytes?: number;
 };
-export type MembershipLimitResult = {
-  awaits?: Array<string>;
-  /** What to approve while the change is not made. */
-  change: string;
-  /** The change has been made. */
-  done: boolean;
-  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
-  former?: boolean;
-  needed: number;
-  /** Operators that have said no. */
-  rejections?: Array<string>;
-  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
-  required?: Array<string>;
-  subject: string;
-  waiting?: Array<string>;
-  weight: number;
-  what: string;
-};
-export type MembershipMembersParams = {
-  stale?: boolean;
-};
+export type MembershipLimitResult = MembershipClaimResult;
+export type MembershipMembersParams = WebhookKeysParams;
 export type MembershipMembersResult = {
   epoch: number;
   f: number;
   fsm_version: number;
   genesis: string;
-  members: Array<{
-    addrs?: Array<string>;
-    attest_key: string;
-    node: string;
-    operator: string;
-    pbft_key: string;
-    removal?: string;
-    removed_ms?: number;
-    role: string;
-    since_ms: number;
-    speaks?: number;
-    /** The operator that the node was invited for, until that one confirms it; operator is then the inviter. */
-    unconfirmed_for?: string;
-  }> | null;
+  members: Array<MembershipMembersResult_MembersItem> | null;
   n: number;
   quorum: number;
-  removed: Array<{
-    addrs?: Array<string>;
-    attest_key: string;
-    node: string;
-    operator: string;
-    pbft_key: string;
-    removal?: string;
-    removed_ms?: number;
-    role: string;
-    since_ms: number;
-    speaks?: number;
-    /** The operator that the node was invited for, until that one confirms it; operator is then the inviter. */
-    unconfirmed_for?: string;
-  }> | null;
+  removed: Array<MembershipMembersResult_MembersItem> | null;
 };
-export type MembershipOperatorsParams = {
-  stale?: boolean;
-};
+export type MembershipOperatorsParams = WebhookKeysParams;
 export type MembershipOperatorsResult = {
   f: number;
   /** Ascending by operator. */
-  keys?: Array<{
-    id: string;
-    /** x of its primary key. */
-    key: string;
-    /** x of its spare key. */
-    spare?: string;
-  }>;
+  keys?: Array<MembershipOperatorsResult_KeysItem>;
   /** Operators needed to ratify a constitution or change an operator's quota; there each has one vote. */
   majority: number;
   n: number;
   /** Ascending by operator. */
-  powers: Array<{
-    /** It owns a quorum, and needs nobody's approval. */
-    alone: boolean;
-    /** Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals. */
-    invited?: number;
-    operator: string;
-    /** It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too. */
-    tolerated: boolean;
-    /** Of its voters, those whose keys it has not signed. Their inviters may run them. */
-    unconfirmed?: number;
-    /** No change is approved without it. */
-    veto: boolean;
-    voters: number;
-  }> | null;
+  powers: Array<MembershipOperatorsResult_PowersItem> | null;
   quorum: number;
   /** The unconfirmed voters. In a preview, one that has yet to join has no node. */
-  unconfirmed?: Array<{
-    /** The operator that the node counts for when the question is who can lie. */
-    invited_by: string;
-    node: string;
-    /** The operator that the invitation names. As a voter, the node adds to the weight of its approvals. */
-    operator: string;
-  }>;
+  unconfirmed?: Array<MembershipReadyResult_UnconfirmedItem>;
 };
 export type MembershipPreviewParams = {
   /** Instead of what: any action of membership or registry, as the caller would send it. */
@@ -9824,12 +2537,7 @@ export type MembershipPreviewParams = {
   /** A pending change; the other fields are then ignored, except an action that approves it. */
   change?: string;
   /** Instead of what: a claim on a domain. */
-  claim?: {
-    /** The operators whose principals count there. Each must approve. */
-    owners: ReadonlyArray<string>;
-    /** A domain, or a domain and everything below it (acme.*). A pattern that is already claimed is reset after 7 days. */
-    pattern: string;
-  };
+  claim?: MembershipClaimParams;
   /** As in membership.retire_operator. */
   expel?: boolean;
   /** Who invites the voter, if not its owner. */
@@ -9842,36 +2550,7 @@ export type MembershipPreviewParams = {
   stale?: boolean;
 };
 export type MembershipPreviewResult = {
-  after: {
-    f: number;
-    /** Operators needed to ratify a constitution or change an operator's quota; there each has one vote. */
-    majority: number;
-    n: number;
-    /** Ascending by operator. */
-    powers: Array<{
-      /** It owns a quorum, and needs nobody's approval. */
-      alone: boolean;
-      /** Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals. */
-      invited?: number;
-      operator: string;
-      /** It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too. */
-      tolerated: boolean;
-      /** Of its voters, those whose keys it has not signed. Their inviters may run them. */
-      unconfirmed?: number;
-      /** No change is approved without it. */
-      veto: boolean;
-      voters: number;
-    }> | null;
-    quorum: number;
-    /** The unconfirmed voters. In a preview, one that has yet to join has no node. */
-    unconfirmed?: Array<{
-      /** The operator that the node counts for when the question is who can lie. */
-      invited_by: string;
-      node: string;
-      /** The operator that the invitation names. As a voter, the node adds to the weight of its approvals. */
-      operator: string;
-    }>;
-  };
+  after: MembershipPreviewResult_After;
   /** Those whose approvals the preview has assumed, in order. */
   assumed?: Array<string>;
   /** Who can ask under a rule now, and could not afterwards. */
@@ -9881,56 +2560,11 @@ export type MembershipPreviewResult = {
     /** They are revoked, or have no grant that counts there. */
     requesters: Array<string> | null;
   }>;
-  before: {
-    f: number;
-    /** Operators needed to ratify a constitution or change an operator's quota; there each has one vote. */
-    majority: number;
-    n: number;
-    /** Ascending by operator. */
-    powers: Array<{
-      /** It owns a quorum, and needs nobody's approval. */
-      alone: boolean;
-      /** Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals. */
-      invited?: number;
-      operator: string;
-      /** It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too. */
-      tolerated: boolean;
-      /** Of its voters, those whose keys it has not signed. Their inviters may run them. */
-      unconfirmed?: number;
-      /** No change is approved without it. */
-      veto: boolean;
-      voters: number;
-    }> | null;
-    quorum: number;
-    /** The unconfirmed voters. In a preview, one that has yet to join has no node. */
-    unconfirmed?: Array<{
-      /** The operator that the node counts for when the question is who can lie. */
-      invited_by: string;
-      node: string;
-      /** The operator that the invitation names. As a voter, the node adds to the weight of its approvals. */
-      operator: string;
-    }>;
-  };
+  before: MembershipPreviewResult_After;
   /** As in membership.changes. */
   body?: unknown;
   /** What registry.defects would list in addition. */
-  defects?: Array<{
-    claim: string;
-    /** Members with a pin that none of their keys has. */
-    dead?: Array<string>;
-    /** The pattern of the record. */
-    domain: string;
-    /** Too few are left to agree to a change of the record. */
-    frozen?: boolean;
-    /** With frozen: only holders are lacking, so new grants may help. */
-    grantable?: boolean;
-    /** Unless unmet is set: those with a grant here whose requests cannot be approved. */
-    requesters?: Array<string>;
-    /** The claim is too large: its check ended within this record, and left out the later ones. */
-    unchecked?: boolean;
-    /** Why no request can be approved. */
-    unmet?: string;
-  }>;
+  defects?: Array<RegistryDefectsResult_DefectsItem>;
   /** What would be logged that the caller may read. New ids and an invited node are stand-ins. */
   events?: Array<{
     data: unknown;
@@ -9948,29 +2582,11 @@ export type MembershipReadyResult = {
   f: number;
   n: number;
   /** The operators when the epoch began, ascending; from state-machine version 2. */
-  operators?: Array<{
-    id: string;
-    /** x of its primary key. */
-    key: string;
-    /** x of its spare key. */
-    spare?: string;
-  }>;
+  operators?: Array<MembershipOperatorsResult_KeysItem>;
   quorum: number;
   /** The voters that were unconfirmed when the epoch began; from state-machine version 4. */
-  unconfirmed?: Array<{
-    /** The operator that the node counts for when the question is who can lie. */
-    invited_by: string;
-    node: string;
-    /** The operator that the invitation names. As a voter, the node adds to the weight of its approvals. */
-    operator: string;
-  }>;
-  voters: Array<{
-    addrs?: Array<string>;
-    attest_key: string;
-    node: string;
-    operator: string;
-    pbft_key: string;
-  }> | null;
+  unconfirmed?: Array<MembershipReadyResult_UnconfirmedItem>;
+  voters: Array<MembershipReadyResult_VotersItem> | null;
 };
 export type MembershipRecoverParams = {
   /** The signed record from deliberd recover make. */
@@ -9986,13 +2602,7 @@ export type MembershipRecoverResult = {
     operator: string;
   }> | null;
   size: number;
-  voters: Array<{
-    addrs?: Array<string>;
-    attest_key: string;
-    node: string;
-    operator: string;
-    pbft_key: string;
-  }> | null;
+  voters: Array<MembershipReadyResult_VotersItem> | null;
 };
 export type MembershipRejectParams = {
   /** Id of the change, from membership.changes. */
@@ -10012,24 +2622,7 @@ export type MembershipRekeyOperatorParams = {
   /** x of its new Ed25519 public key. */
   key: string;
 };
-export type MembershipRekeyOperatorResult = {
-  awaits?: Array<string>;
-  /** What to approve while the change is not made. */
-  change: string;
-  /** The change has been made. */
-  done: boolean;
-  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
-  former?: boolean;
-  needed: number;
-  /** Operators that have said no. */
-  rejections?: Array<string>;
-  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
-  required?: Array<string>;
-  subject: string;
-  waiting?: Array<string>;
-  weight: number;
-  what: string;
-};
+export type MembershipRekeyOperatorResult = MembershipClaimResult;
 export type MembershipRemoveParams = {
   node: string;
   /** Remove a voter even if too few voters are signing the log; a quorum of operators must ask for this. Attestation then stops, and no node can join. */
@@ -10046,76 +2639,14 @@ export type MembershipRenewParams = {
   /** The voter that has stopped signing. */
   node: string;
 };
-export type MembershipRenewResult = {
-  awaits?: Array<string>;
-  /** What to approve while the change is not made. */
-  change: string;
-  /** The change has been made. */
-  done: boolean;
-  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
-  former?: boolean;
-  needed: number;
-  /** Operators that have said no. */
-  rejections?: Array<string>;
-  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
-  required?: Array<string>;
-  subject: string;
-  waiting?: Array<string>;
-  weight: number;
-  what: string;
-};
+export type MembershipRenewResult = MembershipClaimResult;
 export type MembershipRestateParams = Record<string, never>;
-export type MembershipRestateResult = {
-  epoch: number;
-  f: number;
-  n: number;
-  /** The operators when the epoch began, ascending; from state-machine version 2. */
-  operators?: Array<{
-    id: string;
-    /** x of its primary key. */
-    key: string;
-    /** x of its spare key. */
-    spare?: string;
-  }>;
-  quorum: number;
-  /** The voters that were unconfirmed when the epoch began; from state-machine version 4. */
-  unconfirmed?: Array<{
-    /** The operator that the node counts for when the question is who can lie. */
-    invited_by: string;
-    node: string;
-    /** The operator that the invitation names. As a voter, the node adds to the weight of its approvals. */
-    operator: string;
-  }>;
-  voters: Array<{
-    addrs?: Array<string>;
-    attest_key: string;
-    node: string;
-    operator: string;
-    pbft_key: string;
-  }> | null;
-};
+export type MembershipRestateResult = MembershipReadyResult;
 export type MembershipRetainParams = {
   /** Archive decisions this long after they end. 0 turns retention off. */
   after_ms: number;
 };
-export type MembershipRetainResult = {
-  awaits?: Array<string>;
-  /** What to approve while the change is not made. */
-  change: string;
-  /** The change has been made. */
-  done: boolean;
-  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
-  former?: boolean;
-  needed: number;
-  /** Operators that have said no. */
-  rejections?: Array<string>;
-  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
-  required?: Array<string>;
-  subject: string;
-  waiting?: Array<string>;
-  weight: number;
-  what: string;
-};
+export type MembershipRetainResult = MembershipClaimResult;
 export type MembershipRetireOperatorParams = {
   /** What other operators lose by the expulsion. It is refused if they would lose more. */
   also?: {
@@ -10128,63 +2659,14 @@ export type MembershipRetireOperatorParams = {
   /** Operator that takes over its agents and humans, and must approve. Without one they are revoked. */
   successor?: string;
 };
-export type MembershipRetireOperatorResult = {
-  awaits?: Array<string>;
-  /** What to approve while the change is not made. */
-  change: string;
-  /** The change has been made. */
-  done: boolean;
-  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
-  former?: boolean;
-  needed: number;
-  /** Operators that have said no. */
-  rejections?: Array<string>;
-  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
-  required?: Array<string>;
-  subject: string;
-  waiting?: Array<string>;
-  weight: number;
-  what: string;
-};
-export type MembershipRevokeInvitationParams = {
-  /** x of the invitation's public key */
-  key: string;
-};
-export type MembershipRevokeInvitationResult = {
-  awaits?: Array<string>;
-  /** What to approve while the change is not made. */
-  change: string;
-  /** The change has been made. */
-  done: boolean;
-  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
-  former?: boolean;
-  needed: number;
-  /** Operators that have said no. */
-  rejections?: Array<string>;
-  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
-  required?: Array<string>;
-  subject: string;
-  waiting?: Array<string>;
-  weight: number;
-  what: string;
-};
+export type MembershipRetireOperatorResult = MembershipClaimResult;
+export type MembershipRevokeInvitationParams = MembershipUninviteParams;
+export type MembershipRevokeInvitationResult = MembershipClaimResult;
 export type MembershipUninviteParams = {
   /** x of the invitation's public key */
   key: string;
 };
-export type MembershipUninviteResult = {
-  by: string;
-  change: string;
-  expires_ms: number;
-  key: string;
-  node?: string;
-  operator: string;
-  peer: string;
-  /** The voter whose seat the node takes. */
-  replaces?: string;
-  role: string;
-  state: string;
-};
+export type MembershipUninviteResult = MembershipInviteResult;
 export type MembershipUpgradeParams = {
   /** the state machine's version to go over to */
   version: number;
@@ -10217,14 +2699,7 @@ export type MembershipUsageResult = {
     kind: string;
     operator: string;
     principal: string;
-    quota: {
-      /** Actions an hour, refused ones included. */
-      actions_per_hour: number;
-      /** Bytes of signed actions an hour. */
-      bytes_per_hour: number;
-      /** Rounds, proposals and Coalitions that have not ended. */
-      open: number;
-    };
+    quota: RegistryListItem_Quota;
     /** The used part of stored_bytes_per_hour, as of the last entry. More than that is a debt. */
     recent_bytes: number;
     /** Charged and not archived. An operator's include its agents' and humans'. */
@@ -10239,89 +2714,9 @@ export type MembershipWithdrawParams = {
   /** the version that was asked for */
   version: number;
 };
-export type MembershipWithdrawResult = {
-  change: string;
-  /** Only your own request is withdrawn: other operators still ask for the change. */
-  remains?: boolean;
-  subject: string;
-  what: string;
-};
+export type MembershipWithdrawResult = MembershipCancelResult;
 export type NodeCheckPolicyParams = {
-  record: {
-    /** Replaces the operators' ACP settings here. */
-    acp?: {
-      /** The highest classification that each principal may read; 0 by default. */
-      clearances?: Record<string, number>;
-      /** Id of a policy that escalates every proposal to a human. */
-      escalate?: string;
-      /** Milliseconds after expires_at during which responses are still accepted. */
-      grace_ms?: number;
-      /** When hypotheses resolve: on submission (auto) or after one response (respond). */
-      hypotheses?: "auto" | "respond";
-      /** Names of the classification levels, starting at level 0. */
-      levels?: ReadonlyArray<string>;
-      /** If set, only these humans may resolve escalations. */
-      responsible?: ReadonlyArray<string>;
-    };
-    /** Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too. */
-    change?: {
-      /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
-      emergency?: Record<string, string>;
-      /** Every group must give its approvals. An approver counts only in the first group that has them. */
-      groups: ReadonlyArray<{
-        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
-        holders?: string;
-        /** The principals, each with the origin that their signing key must have, or their passkey. */
-        members?: Record<string, string>;
-        need: number;
-      }>;
-      /** How many different operators the approvers must belong to. */
-      operators?: number;
-      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
-      owner?: "never" | "only";
-      /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
-      passkey?: boolean;
-      /** Every yes must give a reason. */
-      reason?: boolean;
-      /** Permits standing approvals. */
-      standing?: boolean;
-      /** A no from anybody who has a seat rejects the request at once. */
-      veto?: boolean;
-    };
-    /** A domain, or a domain and everything below it (acme.*). It must lie within a claim. */
-    domain: string;
-    /** The operators whose principals count where this record applies. A new owner must agree too. */
-    owners: ReadonlyArray<string>;
-    /** A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes. */
-    policy?: string;
-    /** Who may read the decisions under the rule; by default everybody. */
-    readers?: "members" | "everybody";
-    /** Who must approve a decision here. Without a rule, the owners' grants decide. */
-    rule?: {
-      /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
-      emergency?: Record<string, string>;
-      /** Every group must give its approvals. An approver counts only in the first group that has them. */
-      groups: ReadonlyArray<{
-        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
-        holders?: string;
-        /** The principals, each with the origin that their signing key must have, or their passkey. */
-        members?: Record<string, string>;
-        need: number;
-      }>;
-      /** How many different operators the approvers must belong to. */
-      operators?: number;
-      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
-      owner?: "never" | "only";
-      /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
-      passkey?: boolean;
-      /** Every yes must give a reason. */
-      reason?: boolean;
-      /** Permits standing approvals. */
-      standing?: boolean;
-      /** A no from anybody who has a seat rejects the request at once. */
-      veto?: boolean;
-    };
-  };
+  record: NodeCheckPolicyParams_Record;
 };
 export type NodeCheckPolicyResult = {
   /** Why hooks and exec cannot use it, though an MCP gate may. */
@@ -10334,55 +2729,15 @@ export type NodeCheckPolicyResult = {
 export type NodeGuiltParams = Record<string, never>;
 export type NodeGuiltResult = Array<{
   logs?: {
-    larger: {
-      head: {
-        root: unknown;
-        size: number;
-      };
-      kind: number;
-      signature: unknown;
-      state: unknown;
-      view: {
-        epoch: number;
-        generation: number;
-      };
-      voter: number;
-    };
+    larger: NodeGuiltResult_Item_Logs_Larger;
     proof: Array<unknown> | null;
     root: unknown;
-    smaller: {
-      head: {
-        root: unknown;
-        size: number;
-      };
-      kind: number;
-      signature: unknown;
-      state: unknown;
-      view: {
-        epoch: number;
-        generation: number;
-      };
-      voter: number;
-    };
+    smaller: NodeGuiltResult_Item_Logs_Larger;
   };
   node_id: string;
   proof?: {
-    a: {
-      digest: unknown;
-      key: unknown;
-      phase: unknown;
-      prepared?: number;
-      proof?: string;
-      view: number;
-    };
-    b: {
-      digest: unknown;
-      key: unknown;
-      phase: unknown;
-      prepared?: number;
-      proof?: string;
-      view: number;
-    };
+    a: NodeGuiltResult_Item_Proof_A;
+    b: NodeGuiltResult_Item_Proof_A;
     instance: {
       epoch: number;
       generation: number;
@@ -10391,16 +2746,8 @@ export type NodeGuiltResult = Array<{
       protocol: string;
       purpose: string;
     };
-    proof_a: {
-      hashes: Array<unknown> | null;
-      signature: unknown;
-      signer: number;
-    };
-    proof_b: {
-      hashes: Array<unknown> | null;
-      signature: unknown;
-      signer: number;
-    };
+    proof_a: NodeGuiltResult_Item_Proof_ProofA;
+    proof_b: NodeGuiltResult_Item_Proof_ProofA;
   };
 }> | null;
 export type NodePeersParams = Record<string, never>;
@@ -10412,13 +2759,7 @@ export type NodePeersResult = Array<{
   leader: boolean;
   node_id: string;
   operator?: string;
-  problems?: Array<{
-    code: string;
-    fix: string;
-    message: string;
-    node?: string;
-    unready: boolean;
-  }>;
+  problems?: Array<NodeStatusResult_ProblemsItem>;
   role: string;
   says?: {
     applied_index: number;
@@ -10461,76 +2802,9 @@ export type NodeProofResult = {
     text: string;
   };
   cluster: string;
-  genesis?: {
-    created_at: string;
-    name: string;
-    nonce: string;
-    operators: Array<{
-      id: string;
-      jwk: {
-        crv: "Ed25519";
-        /** RFC 7638 thumbprint */
-        kid?: string;
-        kty: "OKP";
-        x: string;
-      };
-      name?: string;
-    }> | null;
-    params: {
-      dump_every: number;
-      id_future_ms: number;
-      id_window_ms: number;
-      max_principals_per_operator: number;
-    };
-    restores?: Array<{
-      cluster: string;
-      epoch: number;
-      root: string;
-      seq: number;
-      size: number;
-      state: string;
-    }>;
-    signatures: Record<string, string> | null;
-    succession?: Record<string, {
-      records?: Array<{
-        cluster: string;
-        key: string;
-        signature: string;
-      }>;
-    }>;
-    v: number;
-    voters: Array<{
-      addrs?: Array<string>;
-      attest_key: string;
-      node: string;
-      operator: string;
-      pbft_key: string;
-    }> | null;
-  };
-  leaf: {
-    hash: unknown;
-    index: number;
-    keys?: Array<{
-      index: number;
-      path: Array<unknown> | null;
-      text: unknown;
-    }>;
-    note: string;
-    path: Array<unknown> | null;
-    text?: unknown;
-  };
-  links: Array<{
-    hash: unknown;
-    index: number;
-    keys?: Array<{
-      index: number;
-      path: Array<unknown> | null;
-      text: unknown;
-    }>;
-    note: string;
-    path: Array<unknown> | null;
-    text?: unknown;
-  }> | null;
+  genesis?: NodeProofResult_Genesis;
+  leaf: NodeProofResult_Leaf;
+  links: Array<NodeProofResult_Leaf> | null;
   v: number;
 };
 export type NodeResignParams = {
@@ -10592,13 +2866,7 @@ export type NodeStatusResult = {
   leader: string;
   may_fail?: number;
   node_id: string;
-  problems?: Array<{
-    code: string;
-    fix: string;
-    message: string;
-    node?: string;
-    unready: boolean;
-  }>;
+  problems?: Array<NodeStatusResult_ProblemsItem>;
   ready: boolean;
   role: string;
   term: number;
@@ -10611,13 +2879,7 @@ export type NodeStatusResult = {
   unready?: string;
   version?: string;
   voters: Array<string> | null;
-  warnings?: Array<{
-    code: string;
-    fix: string;
-    message: string;
-    node?: string;
-    unready: boolean;
-  }>;
+  warnings?: Array<NodeStatusResult_ProblemsItem>;
 };
 export type RegistryAgreeResetParams = {
   /** The reset's at_ms. */
@@ -10626,16 +2888,7 @@ export type RegistryAgreeResetParams = {
   /** The owners after the reset, ascending. */
   owners: ReadonlyArray<string>;
   /** An assertion by your passkey. Required where a record pins one. */
-  passkey?: {
-    /** As the browser gives it, in base64url without padding. */
-    authenticator_data: string;
-    /** clientDataJSON, likewise. */
-    client_data: string;
-    /** The passkey's thumbprint. */
-    kid: string;
-    /** Likewise. */
-    signature: string;
-  };
+  passkey?: AgoraVetoParams_Passkey;
 };
 export type RegistryAgreeResetResult = {
   /** Those who have yet to agree. */
@@ -10649,33 +2902,11 @@ export type RegistryDefectsParams = {
   stale?: boolean;
 };
 export type RegistryDefectsResult = {
-  defects: Array<{
-    claim: string;
-    /** Members with a pin that none of their keys has. */
-    dead?: Array<string>;
-    /** The pattern of the record. */
-    domain: string;
-    /** Too few are left to agree to a change of the record. */
-    frozen?: boolean;
-    /** With frozen: only holders are lacking, so new grants may help. */
-    grantable?: boolean;
-    /** Unless unmet is set: those with a grant here whose requests cannot be approved. */
-    requesters?: Array<string>;
-    /** The claim is too large: its check ended within this record, and left out the later ones. */
-    unchecked?: boolean;
-    /** Why no request can be approved. */
-    unmet?: string;
-  }> | null;
+  defects: Array<RegistryDefectsResult_DefectsItem> | null;
 };
 export type RegistryDelegateParams = {
   /** The new Ed25519 public key (RFC 8037). */
-  jwk: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
+  jwk: RegistryListItem_Jwk;
   /** Time until the delegation expires; at most 366 days. */
   life_ms: number;
   /** Name of the client that uses the key. */
@@ -10685,38 +2916,7 @@ export type RegistryDelegateParams = {
   /** The protocols whose actions the key may sign. With none it can only read. */
   scope: ReadonlyArray<"acp" | "agora" | "bounce" | "deliberatic">;
 };
-export type RegistryDelegateResult = {
-  /** For an invitation: when its device will expire, if ever. */
-  device_expires_ms?: number;
-  /** Absent for a key that never expires. */
-  expires_ms?: number;
-  /** The principal. */
-  id: string;
-  /** The operator that installed the origin. Only in registry.keys. */
-  installed_by?: string;
-  /** The key that signed the invitation or the delegation. */
-  issuer: string;
-  /** The public key. Only in registry.keys, from state-machine version 4. */
-  jwk?: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
-  kid: string;
-  name?: string;
-  /** The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys. */
-  origin?: string;
-  /** The device was enrolled with a recovery code, which its issuer had made. */
-  recovered?: boolean;
-  /** The invitation is the principal's recovery code. */
-  recovery?: boolean;
-  role: "invitation" | "device" | "delegation" | "spare";
-  /** The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both. */
-  scope?: Array<string>;
-  since_ms: number;
-};
+export type RegistryDelegateResult = RegistryEnrolResult;
 export type RegistryDependentsParams = {
   /** revoke (the default): registry.revoke, or retiring an operator without a successor. rotate: registry.rotate. withdraw: that, and then revoking all that came from the principal's keys. rekey: rekeying an operator, or retiring it with a successor. */
   change?: "revoke" | "rotate" | "withdraw" | "rekey";
@@ -10779,81 +2979,7 @@ export type RegistryDomainResult = {
     sha256: string;
   }>;
   /** The record with the longest pattern that covers the domain, if there is one. */
-  record?: {
-    /** Replaces the operators' ACP settings here. */
-    acp?: {
-      /** The highest classification that each principal may read; 0 by default. */
-      clearances?: Record<string, number>;
-      /** Id of a policy that escalates every proposal to a human. */
-      escalate?: string;
-      /** Milliseconds after expires_at during which responses are still accepted. */
-      grace_ms?: number;
-      /** When hypotheses resolve: on submission (auto) or after one response (respond). */
-      hypotheses?: "auto" | "respond";
-      /** Names of the classification levels, starting at level 0. */
-      levels?: Array<string>;
-      /** If set, only these humans may resolve escalations. */
-      responsible?: Array<string>;
-    };
-    /** Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too. */
-    change?: {
-      /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
-      emergency?: Record<string, string>;
-      /** Every group must give its approvals. An approver counts only in the first group that has them. */
-      groups: Array<{
-        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
-        holders?: string;
-        /** The principals, each with the origin that their signing key must have, or their passkey. */
-        members?: Record<string, string>;
-        need: number;
-      }> | null;
-      /** How many different operators the approvers must belong to. */
-      operators?: number;
-      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
-      owner?: "never" | "only";
-      /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
-      passkey?: boolean;
-      /** Every yes must give a reason. */
-      reason?: boolean;
-      /** Permits standing approvals. */
-      standing?: boolean;
-      /** A no from anybody who has a seat rejects the request at once. */
-      veto?: boolean;
-    };
-    /** A domain, or a domain and everything below it (acme.*). It must lie within a claim. */
-    domain: string;
-    /** The operators whose principals count where this record applies. A new owner must agree too. */
-    owners: Array<string> | null;
-    /** A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes. */
-    policy?: string;
-    /** Who may read the decisions under the rule; by default everybody. */
-    readers?: "members" | "everybody";
-    /** Who must approve a decision here. Without a rule, the owners' grants decide. */
-    rule?: {
-      /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
-      emergency?: Record<string, string>;
-      /** Every group must give its approvals. An approver counts only in the first group that has them. */
-      groups: Array<{
-        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
-        holders?: string;
-        /** The principals, each with the origin that their signing key must have, or their passkey. */
-        members?: Record<string, string>;
-        need: number;
-      }> | null;
-      /** How many different operators the approvers must belong to. */
-      operators?: number;
-      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
-      owner?: "never" | "only";
-      /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
-      passkey?: boolean;
-      /** Every yes must give a reason. */
-      reason?: boolean;
-      /** Permits standing approvals. */
-      standing?: boolean;
-      /** A no from anybody who has a seat rejects the request at once. */
-      veto?: boolean;
-    };
-  };
+  record?: RegistryDomainResult_Record;
   /** Present while a reset of the claim is pending. */
   reset?: {
     /** When the records are removed. */
@@ -10872,16 +2998,7 @@ export type RegistryDomainResult = {
   seq?: number;
   /** An owner was replaced without its approval. Verifiers refuse approvals by holders until the record is set again. */
   stale?: boolean;
-  version?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  version?: AcpGetResult_Rule;
 };
 export type RegistryDomainChangeParams = {
   /** The sha256 of a pending change, as registry.domain lists it. */
@@ -10896,81 +3013,7 @@ export type RegistryDomainChangeResult = {
   /** The proposer. */
   by: string;
   /** The record that applies now, which may have a wider pattern. */
-  current?: {
-    /** Replaces the operators' ACP settings here. */
-    acp?: {
-      /** The highest classification that each principal may read; 0 by default. */
-      clearances?: Record<string, number>;
-      /** Id of a policy that escalates every proposal to a human. */
-      escalate?: string;
-      /** Milliseconds after expires_at during which responses are still accepted. */
-      grace_ms?: number;
-      /** When hypotheses resolve: on submission (auto) or after one response (respond). */
-      hypotheses?: "auto" | "respond";
-      /** Names of the classification levels, starting at level 0. */
-      levels?: Array<string>;
-      /** If set, only these humans may resolve escalations. */
-      responsible?: Array<string>;
-    };
-    /** Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too. */
-    change?: {
-      /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
-      emergency?: Record<string, string>;
-      /** Every group must give its approvals. An approver counts only in the first group that has them. */
-      groups: Array<{
-        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
-        holders?: string;
-        /** The principals, each with the origin that their signing key must have, or their passkey. */
-        members?: Record<string, string>;
-        need: number;
-      }> | null;
-      /** How many different operators the approvers must belong to. */
-      operators?: number;
-      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
-      owner?: "never" | "only";
-      /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
-      passkey?: boolean;
-      /** Every yes must give a reason. */
-      reason?: boolean;
-      /** Permits standing approvals. */
-      standing?: boolean;
-      /** A no from anybody who has a seat rejects the request at once. */
-      veto?: boolean;
-    };
-    /** A domain, or a domain and everything below it (acme.*). It must lie within a claim. */
-    domain: string;
-    /** The operators whose principals count where this record applies. A new owner must agree too. */
-    owners: Array<string> | null;
-    /** A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes. */
-    policy?: string;
-    /** Who may read the decisions under the rule; by default everybody. */
-    readers?: "members" | "everybody";
-    /** Who must approve a decision here. Without a rule, the owners' grants decide. */
-    rule?: {
-      /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
-      emergency?: Record<string, string>;
-      /** Every group must give its approvals. An approver counts only in the first group that has them. */
-      groups: Array<{
-        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
-        holders?: string;
-        /** The principals, each with the origin that their signing key must have, or their passkey. */
-        members?: Record<string, string>;
-        need: number;
-      }> | null;
-      /** How many different operators the approvers must belong to. */
-      operators?: number;
-      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
-      owner?: "never" | "only";
-      /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
-      passkey?: boolean;
-      /** Every yes must give a reason. */
-      reason?: boolean;
-      /** Permits standing approvals. */
-      standing?: boolean;
-      /** A no from anybody who has a seat rejects the request at once. */
-      veto?: boolean;
-    };
-  };
+  current?: RegistryDomainResult_Record;
   /** Those of awaits who have declined. They can still agree. From state-machine version 5. */
   declined?: Array<string>;
   /** The pattern of the record. */
@@ -10983,81 +3026,7 @@ export type RegistryDomainChangeResult = {
   /** The kid of the passkey that is pinned for each member. Holders have none. */
   passkeys?: Record<string, string>;
   previous?: number;
-  record: {
-    /** Replaces the operators' ACP settings here. */
-    acp?: {
-      /** The highest classification that each principal may read; 0 by default. */
-      clearances?: Record<string, number>;
-      /** Id of a policy that escalates every proposal to a human. */
-      escalate?: string;
-      /** Milliseconds after expires_at during which responses are still accepted. */
-      grace_ms?: number;
-      /** When hypotheses resolve: on submission (auto) or after one response (respond). */
-      hypotheses?: "auto" | "respond";
-      /** Names of the classification levels, starting at level 0. */
-      levels?: Array<string>;
-      /** If set, only these humans may resolve escalations. */
-      responsible?: Array<string>;
-    };
-    /** Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too. */
-    change?: {
-      /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
-      emergency?: Record<string, string>;
-      /** Every group must give its approvals. An approver counts only in the first group that has them. */
-      groups: Array<{
-        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
-        holders?: string;
-        /** The principals, each with the origin that their signing key must have, or their passkey. */
-        members?: Record<string, string>;
-        need: number;
-      }> | null;
-      /** How many different operators the approvers must belong to. */
-      operators?: number;
-      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
-      owner?: "never" | "only";
-      /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
-      passkey?: boolean;
-      /** Every yes must give a reason. */
-      reason?: boolean;
-      /** Permits standing approvals. */
-      standing?: boolean;
-      /** A no from anybody who has a seat rejects the request at once. */
-      veto?: boolean;
-    };
-    /** A domain, or a domain and everything below it (acme.*). It must lie within a claim. */
-    domain: string;
-    /** The operators whose principals count where this record applies. A new owner must agree too. */
-    owners: Array<string> | null;
-    /** A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes. */
-    policy?: string;
-    /** Who may read the decisions under the rule; by default everybody. */
-    readers?: "members" | "everybody";
-    /** Who must approve a decision here. Without a rule, the owners' grants decide. */
-    rule?: {
-      /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
-      emergency?: Record<string, string>;
-      /** Every group must give its approvals. An approver counts only in the first group that has them. */
-      groups: Array<{
-        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
-        holders?: string;
-        /** The principals, each with the origin that their signing key must have, or their passkey. */
-        members?: Record<string, string>;
-        need: number;
-      }> | null;
-      /** How many different operators the approvers must belong to. */
-      operators?: number;
-      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
-      owner?: "never" | "only";
-      /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
-      passkey?: boolean;
-      /** Every yes must give a reason. */
-      reason?: boolean;
-      /** Permits standing approvals. */
-      standing?: boolean;
-      /** A no from anybody who has a seat rejects the request at once. */
-      veto?: boolean;
-    };
-  };
+  record: RegistryDomainResult_Record;
   /** Of the proposed record. It identifies the change. */
   sha256: string;
 };
@@ -11079,26 +3048,11 @@ export type RegistryDomainsItem = {
   /** The record has a rule. */
   rule?: boolean;
   /** Absent for a claim without a record. */
-  version?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  version?: AcpGetResult_Rule;
 };
 export type RegistryEnrolParams = {
   /** The new Ed25519 public key (RFC 8037). */
-  jwk: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
+  jwk: RegistryListItem_Jwk;
   /** Name of the device. */
   name: string;
   /** Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal. */
@@ -11116,13 +3070,7 @@ export type RegistryEnrolResult = {
   /** The key that signed the invitation or the delegation. */
   issuer: string;
   /** The public key. Only in registry.keys, from state-machine version 4. */
-  jwk?: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
+  jwk?: RegistryListItem_Jwk;
   kid: string;
   name?: string;
   /** The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys. */
@@ -11136,102 +3084,8 @@ export type RegistryEnrolResult = {
   scope?: Array<string>;
   since_ms: number;
 };
-export type RegistryGetParams = {
-  id: string;
-  stale?: boolean;
-};
-export type RegistryGetResult = {
-  account?: {
-    /** Time of the last log entry, when usage was measured, in Unix milliseconds. Used quota refills evenly over an hour. */
-    at_ms: number;
-    /** The current quota. */
-    quota: {
-      /** Actions an hour, refused ones included. */
-      actions_per_hour: number;
-      /** Bytes of signed actions an hour. */
-      bytes_per_hour: number;
-      /** Rounds, proposals and Coalitions that have not ended. */
-      open: number;
-    };
-    used: {
-      actions: number;
-      bytes: number;
-      open: number;
-    };
-    /** A quota change that awaits approval by more operators. */
-    wanted?: {
-      /** Operators that have requested this quota. */
-      approvals: Array<string> | null;
-      needed: number;
-      principal: string;
-      /** Absent if the default quota is requested. */
-      quota?: {
-        /** Actions an hour, refused ones included. */
-        actions_per_hour: number;
-        /** Bytes of signed actions an hour. */
-        bytes_per_hour: number;
-        /** Rounds, proposals and Coalitions that have not ended. */
-        open: number;
-      };
-    };
-  };
-  active: boolean;
-  /** The primary key is from before state-machine version 4, so the operator may have held it. */
-  early_key?: boolean;
-  grants?: Array<{
-    authority: string;
-    pattern: string;
-    principal: string;
-    trust: string;
-  }>;
-  id: string;
-  jwk?: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
-  /** The number of secondary keys of each role, and of passkeys. Only in registry.list, from state-machine version 4. */
-  key_counts?: Record<string, number>;
-  /** When the active key was registered, or replaced the one before. */
-  key_since_ms?: number;
-  kind: string;
-  name?: string;
-  operator: string;
-  /** The origin of the primary key, from state-machine version 4. */
-  origin?: string;
-  /** The origins of the primary key and of all devices. Only in registry.get. */
-  origins?: Array<{
-    /** The operator that installed it. */
-    installed_by: string;
-    /** The primary key and the devices that have this origin now. */
-    keys: Array<string> | null;
-    /** The nearest key that an operator has installed, among these keys and those that they came from. */
-    origin: string;
-    /** The entry in which it did. */
-    seq: number;
-  }>;
-  /** The human who is responsible for this agent. The agent is revoked with its owner. */
-  owner?: string;
-  /** Absent if the default quota applies. */
-  quota?: {
-    /** Actions an hour, refused ones included. */
-    actions_per_hour: number;
-    /** Bytes of signed actions an hour. */
-    bytes_per_hour: number;
-    /** Rounds, proposals and Coalitions that have not ended. */
-    open: number;
-  };
-  revoked?: {
-    at_ms: number;
-    by: string;
-    reason: string;
-  };
-  /** The scopes that its devices have. Only in registry.list. */
-  scopes?: Array<string>;
-  since_ms: number;
-};
+export type RegistryGetParams = GateRequestParams;
+export type RegistryGetResult = RegistryListItem;
 export type RegistryGrantParams = {
   /** A number from 0 to 1, or a string that keeps its zeros. */
   authority: unknown;
@@ -11241,12 +3095,7 @@ export type RegistryGrantParams = {
   /** A number from 0 to 1, or a string that keeps its zeros. */
   trust: unknown;
 };
-export type RegistryGrantResult = {
-  authority: string;
-  pattern: string;
-  principal: string;
-  trust: string;
-};
+export type RegistryGrantResult = RegistryGrantsItem;
 export type RegistryGrantsParams = {
   /** Pagination cursor: the next field of the previous page. */
   after?: string;
@@ -11269,13 +3118,7 @@ export type RegistryInviteParams = {
   /** Yourself, or a principal that you manage. */
   id: string;
   /** The new Ed25519 public key (RFC 8037). */
-  jwk: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
+  jwk: RegistryListItem_Jwk;
   /** Time until the invitation expires; at most 7 days. A recovery code ignores it. */
   life_ms: number;
   /** The device may register, invite, grant, ungrant, revoke and name owners for the operator's agents and humans. */
@@ -11287,75 +3130,10 @@ export type RegistryInviteParams = {
   /** The device may upgrade the cluster while the operator's voter is the only one. */
   upgrade?: boolean;
 };
-export type RegistryInviteResult = {
-  /** For an invitation: when its device will expire, if ever. */
-  device_expires_ms?: number;
-  /** Absent for a key that never expires. */
-  expires_ms?: number;
-  /** The principal. */
-  id: string;
-  /** The operator that installed the origin. Only in registry.keys. */
-  installed_by?: string;
-  /** The key that signed the invitation or the delegation. */
-  issuer: string;
-  /** The public key. Only in registry.keys, from state-machine version 4. */
-  jwk?: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
-  kid: string;
-  name?: string;
-  /** The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys. */
-  origin?: string;
-  /** The device was enrolled with a recovery code, which its issuer had made. */
-  recovered?: boolean;
-  /** The invitation is the principal's recovery code. */
-  recovery?: boolean;
-  role: "invitation" | "device" | "delegation" | "spare";
-  /** The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both. */
-  scope?: Array<string>;
-  since_ms: number;
-};
-export type RegistryKeysParams = {
-  id: string;
-  stale?: boolean;
-};
+export type RegistryInviteResult = RegistryEnrolResult;
+export type RegistryKeysParams = GateRequestParams;
 export type RegistryKeysResult = {
-  keys: Array<{
-    /** For an invitation: when its device will expire, if ever. */
-    device_expires_ms?: number;
-    /** Absent for a key that never expires. */
-    expires_ms?: number;
-    /** The principal. */
-    id: string;
-    /** The operator that installed the origin. Only in registry.keys. */
-    installed_by?: string;
-    /** The key that signed the invitation or the delegation. */
-    issuer: string;
-    /** The public key. Only in registry.keys, from state-machine version 4. */
-    jwk?: {
-      crv: "Ed25519";
-      /** RFC 7638 thumbprint */
-      kid?: string;
-      kty: "OKP";
-      x: string;
-    };
-    kid: string;
-    name?: string;
-    /** The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys. */
-    origin?: string;
-    /** The device was enrolled with a recovery code, which its issuer had made. */
-    recovered?: boolean;
-    /** The invitation is the principal's recovery code. */
-    recovery?: boolean;
-    role: "invitation" | "device" | "delegation" | "spare";
-    /** The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both. */
-    scope?: Array<string>;
-    since_ms: number;
-  }> | null;
+  keys: Array<RegistryEnrolResult> | null;
 };
 export type RegistryListParams = {
   /** Pagination cursor: the next field of the previous page. */
@@ -11374,53 +3152,21 @@ export type RegistryListItem = {
     /** Time of the last log entry, when usage was measured, in Unix milliseconds. Used quota refills evenly over an hour. */
     at_ms: number;
     /** The current quota. */
-    quota: {
-      /** Actions an hour, refused ones included. */
-      actions_per_hour: number;
-      /** Bytes of signed actions an hour. */
-      bytes_per_hour: number;
-      /** Rounds, proposals and Coalitions that have not ended. */
-      open: number;
-    };
+    quota: RegistryListItem_Quota;
     used: {
       actions: number;
       bytes: number;
       open: number;
     };
     /** A quota change that awaits approval by more operators. */
-    wanted?: {
-      /** Operators that have requested this quota. */
-      approvals: Array<string> | null;
-      needed: number;
-      principal: string;
-      /** Absent if the default quota is requested. */
-      quota?: {
-        /** Actions an hour, refused ones included. */
-        actions_per_hour: number;
-        /** Bytes of signed actions an hour. */
-        bytes_per_hour: number;
-        /** Rounds, proposals and Coalitions that have not ended. */
-        open: number;
-      };
-    };
+    wanted?: RegistryWantedResult_QuotasItem;
   };
   active: boolean;
   /** The primary key is from before state-machine version 4, so the operator may have held it. */
   early_key?: boolean;
-  grants?: Array<{
-    authority: string;
-    pattern: string;
-    principal: string;
-    trust: string;
-  }>;
+  grants?: Array<RegistryGrantsItem>;
   id: string;
-  jwk?: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
+  jwk?: RegistryListItem_Jwk;
   /** The number of secondary keys of each role, and of passkeys. Only in registry.list, from state-machine version 4. */
   key_counts?: Record<string, number>;
   /** When the active key was registered, or replaced the one before. */
@@ -11444,14 +3190,7 @@ export type RegistryListItem = {
   /** The human who is responsible for this agent. The agent is revoked with its owner. */
   owner?: string;
   /** Absent if the default quota applies. */
-  quota?: {
-    /** Actions an hour, refused ones included. */
-    actions_per_hour: number;
-    /** Bytes of signed actions an hour. */
-    bytes_per_hour: number;
-    /** Rounds, proposals and Coalitions that have not ended. */
-    open: number;
-  };
+  quota?: RegistryListItem_Quota;
   revoked?: {
     at_ms: number;
     by: string;
@@ -11461,87 +3200,26 @@ export type RegistryListItem = {
   scopes?: Array<string>;
   since_ms: number;
 };
-export type RegistryMovesParams = {
-  /** Which of your keys would sign; the primary key by default. */
-  kid?: string;
-  /** The decision, named as in the inbox. */
-  subject: string;
-  stale?: boolean;
-};
-export type RegistryMovesResult = {
-  /** Kinds of action that are refused because of this key or your passkeys. */
-  blocked?: Array<{
-    code: string;
-    fix: string;
-    kind: string;
-    message: string;
-  }>;
-  moves: Array<{
-    /** Which form of the action, such as yes or no. */
-    choice?: string;
-    /** It would end the round, proposal or run. What you supply can change that. */
-    ends?: boolean;
-    /** It would change nothing. */
-    idle?: boolean;
-    kind: string;
-    /** Fields of the body that you supply. Their content is judged when you send it. */
-    needs?: Array<string>;
-    /** It needs an assertion by one of these passkeys. */
-    passkeys?: Array<string>;
-    /** The argument, position or text that it is about. */
-    target?: string;
-  }> | null;
-  /** The decision is too large to try every move, so some may be missing. */
-  partial?: boolean;
-};
+export type RegistryMovesParams = AcpMovesParams;
+export type RegistryMovesResult = AcpMovesResult;
 export type RegistryOwnParams = {
   /** The agent. */
   id: string;
   /** A human of the same operator. Revoking that person revokes the agent. */
   owner: string;
 };
-export type RegistryOwnResult = {
-  /** The agent. */
-  id: string;
-  /** A human of the same operator. Revoking that person revokes the agent. */
-  owner: string;
-};
+export type RegistryOwnResult = RegistryOwnParams;
 export type RegistryPasskeyParams = {
   /** The credential's raw id, in base64url without padding. */
   credential_id: string;
-  jwk: {
-    crv: "P-256" | "Ed25519" | "";
-    e?: string;
-    kty: "EC" | "OKP" | "RSA";
-    n?: string;
-    x: string;
-    y: string;
-  };
+  jwk: RegistryPasskeyParams_Jwk;
   name: string;
   /** The web origins of the pages that may use it, each within rp_id. */
   origins: ReadonlyArray<string>;
   /** An assertion by one of your passkeys. Required if you have one. */
-  passkey?: {
-    /** As the browser gives it, in base64url without padding. */
-    authenticator_data: string;
-    /** clientDataJSON, likewise. */
-    client_data: string;
-    /** The passkey's thumbprint. */
-    kid: string;
-    /** Likewise. */
-    signature: string;
-  };
+  passkey?: AgoraVetoParams_Passkey;
   /** An assertion by the new passkey. */
-  proof: {
-    /** As the browser gives it, in base64url without padding. */
-    authenticator_data: string;
-    /** clientDataJSON, likewise. */
-    client_data: string;
-    /** The passkey's thumbprint. */
-    kid: string;
-    /** Likewise. */
-    signature: string;
-  };
+  proof: AgoraVetoParams_Passkey;
   /** The relying party ID, a DNS name. */
   rp_id: string;
 };
@@ -11549,14 +3227,7 @@ export type RegistryPasskeyResult = {
   credential_id: string;
   /** The principal. */
   id: string;
-  jwk: {
-    crv: "P-256" | "Ed25519" | "";
-    e?: string;
-    kty: "EC" | "OKP" | "RSA";
-    n?: string;
-    x: string;
-    y: string;
-  };
+  jwk: RegistryPasskeyParams_Jwk;
   /** SHA-256 of the canonical JSON of jwk, in base64url. */
   kid: string;
   /** Its line for the keys file of proof verify. */
@@ -11569,48 +3240,15 @@ export type RegistryPasskeyResult = {
   rp_id: string;
   since_ms: number;
 };
-export type RegistryPasskeysParams = {
-  id: string;
-  stale?: boolean;
-};
+export type RegistryPasskeysParams = GateRequestParams;
 export type RegistryPasskeysResult = {
-  passkeys: Array<{
-    credential_id: string;
-    /** The principal. */
-    id: string;
-    jwk: {
-      crv: "P-256" | "Ed25519" | "";
-      e?: string;
-      kty: "EC" | "OKP" | "RSA";
-      n?: string;
-      x: string;
-      y: string;
-    };
-    /** SHA-256 of the canonical JSON of jwk, in base64url. */
-    kid: string;
-    /** Its line for the keys file of proof verify. */
-    line: string;
-    /** Absent once it has been erased. */
-    name?: string;
-    /** The web origins of the pages that may use it. */
-    origins: Array<string> | null;
-    /** The relying party ID, a DNS name. */
-    rp_id: string;
-    since_ms: number;
-  }> | null;
+  passkeys: Array<RegistryPasskeyResult> | null;
 };
 export type RegistryQuotaParams = {
   /** An agent or a human that you manage, or any operator. */
   principal: string;
   /** The new quota. Omit it to restore the default. */
-  quota?: {
-    /** Actions an hour, refused ones included. */
-    actions_per_hour: number;
-    /** Bytes of signed actions an hour. */
-    bytes_per_hour: number;
-    /** Rounds, proposals and Coalitions that have not ended. */
-    open: number;
-  };
+  quota?: RegistryListItem_Quota;
 };
 export type RegistryQuotaResult = {
   /** Operators that have requested this quota. */
@@ -11620,14 +3258,7 @@ export type RegistryQuotaResult = {
   needed: number;
   principal: string;
   /** The requested quota. */
-  quota: {
-    /** Actions an hour, refused ones included. */
-    actions_per_hour: number;
-    /** Bytes of signed actions an hour. */
-    bytes_per_hour: number;
-    /** Rounds, proposals and Coalitions that have not ended. */
-    open: number;
-  };
+  quota: RegistryListItem_Quota;
 };
 export type RegistryRegisterParams = {
   /** The proof has * as its cluster. */
@@ -11637,13 +3268,7 @@ export type RegistryRegisterParams = {
   /** The new principal's id; never freed. */
   id: string;
   /** Its Ed25519 public key (RFC 8037). Without one, it signs only with the devices that invitations enrol. */
-  jwk?: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
+  jwk?: RegistryListItem_Jwk;
   kind: "agent" | "human";
   /** Display name. */
   name?: string;
@@ -11668,16 +3293,7 @@ export type RegistryRevokeParams = {
   /** RFC 7638 thumbprint of the key or passkey to revoke. Omit it to revoke the principal permanently. */
   kid?: string;
   /** An assertion by one of your passkeys. Required to revoke a passkey of your own, except from a device with the scope people that does not expire. */
-  passkey?: {
-    /** As the browser gives it, in base64url without padding. */
-    authenticator_data: string;
-    /** clientDataJSON, likewise. */
-    client_data: string;
-    /** The passkey's thumbprint. */
-    kid: string;
-    /** Likewise. */
-    signature: string;
-  };
+  passkey?: AgoraVetoParams_Passkey;
   reason: string;
 };
 export type RegistryRevokeResult = {
@@ -11690,13 +3306,7 @@ export type RegistryRotateParams = {
   any_cluster?: boolean;
   id: string;
   /** The new Ed25519 public key (RFC 8037). */
-  jwk: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
+  jwk: RegistryListItem_Jwk;
   /** Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}. */
   proof: string;
 };
@@ -11707,95 +3317,12 @@ export type RegistryRotateResult = {
 };
 export type RegistrySetDomainParams = {
   /** An assertion by one of your passkeys. Required of members if the rule for changes asks for passkeys. */
-  passkey?: {
-    /** As the browser gives it, in base64url without padding. */
-    authenticator_data: string;
-    /** clientDataJSON, likewise. */
-    client_data: string;
-    /** The passkey's thumbprint. */
-    kid: string;
-    /** Likewise. */
-    signature: string;
-  };
+  passkey?: AgoraVetoParams_Passkey;
   /** The version of the record that this one replaces. Omit it if the pattern has no record of its own. */
   previous?: number;
   /** Hash of the canonical JSON of what the signer was shown as current: the record that applies, or {domain} if none does, with the present owners as its owners. Compute it yourself, so that no node can hide a difference. */
   previous_sha256?: string;
-  record: {
-    /** Replaces the operators' ACP settings here. */
-    acp?: {
-      /** The highest classification that each principal may read; 0 by default. */
-      clearances?: Record<string, number>;
-      /** Id of a policy that escalates every proposal to a human. */
-      escalate?: string;
-      /** Milliseconds after expires_at during which responses are still accepted. */
-      grace_ms?: number;
-      /** When hypotheses resolve: on submission (auto) or after one response (respond). */
-      hypotheses?: "auto" | "respond";
-      /** Names of the classification levels, starting at level 0. */
-      levels?: ReadonlyArray<string>;
-      /** If set, only these humans may resolve escalations. */
-      responsible?: ReadonlyArray<string>;
-    };
-    /** Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too. */
-    change?: {
-      /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
-      emergency?: Record<string, string>;
-      /** Every group must give its approvals. An approver counts only in the first group that has them. */
-      groups: ReadonlyArray<{
-        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
-        holders?: string;
-        /** The principals, each with the origin that their signing key must have, or their passkey. */
-        members?: Record<string, string>;
-        need: number;
-      }>;
-      /** How many different operators the approvers must belong to. */
-      operators?: number;
-      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
-      owner?: "never" | "only";
-      /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
-      passkey?: boolean;
-      /** Every yes must give a reason. */
-      reason?: boolean;
-      /** Permits standing approvals. */
-      standing?: boolean;
-      /** A no from anybody who has a seat rejects the request at once. */
-      veto?: boolean;
-    };
-    /** A domain, or a domain and everything below it (acme.*). It must lie within a claim. */
-    domain: string;
-    /** The operators whose principals count where this record applies. A new owner must agree too. */
-    owners: ReadonlyArray<string>;
-    /** A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes. */
-    policy?: string;
-    /** Who may read the decisions under the rule; by default everybody. */
-    readers?: "members" | "everybody";
-    /** Who must approve a decision here. Without a rule, the owners' grants decide. */
-    rule?: {
-      /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
-      emergency?: Record<string, string>;
-      /** Every group must give its approvals. An approver counts only in the first group that has them. */
-      groups: ReadonlyArray<{
-        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
-        holders?: string;
-        /** The principals, each with the origin that their signing key must have, or their passkey. */
-        members?: Record<string, string>;
-        need: number;
-      }>;
-      /** How many different operators the approvers must belong to. */
-      operators?: number;
-      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
-      owner?: "never" | "only";
-      /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
-      passkey?: boolean;
-      /** Every yes must give a reason. */
-      reason?: boolean;
-      /** Permits standing approvals. */
-      standing?: boolean;
-      /** A no from anybody who has a seat rejects the request at once. */
-      veto?: boolean;
-    };
-  };
+  record: NodeCheckPolicyParams_Record;
 };
 export type RegistrySetDomainResult = {
   /** Those who have sent this text and count. */
@@ -11818,20 +3345,9 @@ export type RegistrySetDomainResult = {
   /** Of the proposed record. It identifies the change. */
   sha256: string;
   /** Present once the record applies. */
-  version?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  version?: AcpGetResult_Rule;
 };
-export type RegistrySharedParams = {
-  stale?: boolean;
-};
+export type RegistrySharedParams = WebhookKeysParams;
 export type RegistrySharedResult = {
   /** A classified tool call is resolved only by people of its requester's operator, as from state-machine version 4. */
   confined: boolean;
@@ -11845,118 +3361,34 @@ export type RegistrySharedResult = {
 };
 export type RegistrySpareParams = {
   /** The new Ed25519 public key (RFC 8037). */
-  jwk: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
+  jwk: RegistryListItem_Jwk;
   /** Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal. */
   proof: string;
 };
-export type RegistrySpareResult = {
-  /** For an invitation: when its device will expire, if ever. */
-  device_expires_ms?: number;
-  /** Absent for a key that never expires. */
-  expires_ms?: number;
-  /** The principal. */
-  id: string;
-  /** The operator that installed the origin. Only in registry.keys. */
-  installed_by?: string;
-  /** The key that signed the invitation or the delegation. */
-  issuer: string;
-  /** The public key. Only in registry.keys, from state-machine version 4. */
-  jwk?: {
-    crv: "Ed25519";
-    /** RFC 7638 thumbprint */
-    kid?: string;
-    kty: "OKP";
-    x: string;
-  };
-  kid: string;
-  name?: string;
-  /** The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys. */
-  origin?: string;
-  /** The device was enrolled with a recovery code, which its issuer had made. */
-  recovered?: boolean;
-  /** The invitation is the principal's recovery code. */
-  recovery?: boolean;
-  role: "invitation" | "device" | "delegation" | "spare";
-  /** The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both. */
-  scope?: Array<string>;
-  since_ms: number;
-};
+export type RegistrySpareResult = RegistryEnrolResult;
 export type RegistryUngrantParams = {
   pattern: string;
   principal: string;
 };
-export type RegistryUngrantResult = {
-  pattern: string;
-  principal: string;
-};
-export type RegistryWantedParams = {
-  stale?: boolean;
-};
+export type RegistryUngrantResult = RegistryUngrantParams;
+export type RegistryWantedParams = WebhookKeysParams;
 export type RegistryWantedResult = {
-  quotas: Array<{
-    /** Operators that have requested this quota. */
-    approvals: Array<string> | null;
-    needed: number;
-    principal: string;
-    /** Absent if the default quota is requested. */
-    quota?: {
-      /** Actions an hour, refused ones included. */
-      actions_per_hour: number;
-      /** Bytes of signed actions an hour. */
-      bytes_per_hour: number;
-      /** Rounds, proposals and Coalitions that have not ended. */
-      open: number;
-    };
-  }> | null;
+  quotas: Array<RegistryWantedResult_QuotasItem> | null;
 };
 export type RegistryWithdrawDomainParams = {
   /** A pending change. Its proposer ends it. Anybody else who is asked takes back their agreement, and is not asked again. */
   change?: string;
   /** An assertion by your passkey. Required if the rule for changes pins one for you. */
-  passkey?: {
-    /** As the browser gives it, in base64url without padding. */
-    authenticator_data: string;
-    /** clientDataJSON, likewise. */
-    client_data: string;
-    /** The passkey's thumbprint. */
-    kid: string;
-    /** Likewise. */
-    signature: string;
-  };
+  passkey?: AgoraVetoParams_Passkey;
   /** A claim whose reset is pending. Only an owner that the new claim names can call it off. */
   reset?: string;
 };
-export type RegistryWithdrawDomainResult = {
-  /** A pending change. Its proposer ends it. Anybody else who is asked takes back their agreement, and is not asked again. */
-  change?: string;
-  /** An assertion by your passkey. Required if the rule for changes pins one for you. */
-  passkey?: {
-    /** As the browser gives it, in base64url without padding. */
-    authenticator_data: string;
-    /** clientDataJSON, likewise. */
-    client_data: string;
-    /** The passkey's thumbprint. */
-    kid: string;
-    /** Likewise. */
-    signature: string;
-  };
-  /** A claim whose reset is pending. Only an owner that the new claim names can call it off. */
-  reset?: string;
-};
+export type RegistryWithdrawDomainResult = RegistryWithdrawDomainParams;
 export type RetentionPurgedParams = {
   /** The last erasure whose text is in none of the node's files. */
   erasure: number;
 };
-export type RetentionPurgedResult = {
-  /** The last erasure whose text is in none of the node's files. */
-  erasure: number;
-};
+export type RetentionPurgedResult = RetentionPurgedParams;
 export type RetentionStatusParams = {
   /** List the 100 erasures after this number. By default the last 100 are listed. */
   after?: number;
@@ -12005,76 +3437,13 @@ export type WebhookAddParams = {
   /** Finality that an event must reach before delivery; attested by default. */
   wait?: "attested" | "ordered";
 };
-export type WebhookAddResult = {
-  console?: string;
-  created_ms: number;
-  failing_ms?: number;
-  form: string;
-  /** The key that added the webhook, or resumed it after that key ended. Absent if it was added before state-machine version 3. */
-  kid?: string;
-  last: number;
-  operator: string;
-  owner: string;
-  paused?: boolean;
-  problem?: string;
-  push?: {
-    /** Its authentication secret. */
-    auth: string;
-    /** The subscription's public key. */
-    p256dh: string;
-    /** The private P-256 key whose public key the subscription names. */
-    vapid: string;
-  };
-  run: number;
-  subject?: string;
-  team?: string;
-  through: number;
-  types?: Array<string>;
-  url: string;
-  wait: string;
-  webhook: string;
-};
+export type WebhookAddResult = WebhookListItem;
 export type WebhookAddPushParams = {
-  keys: {
-    /** Its authentication secret. */
-    auth: string;
-    /** The subscription's public key. */
-    p256dh: string;
-    /** The private P-256 key whose public key the subscription names. */
-    vapid: string;
-  };
+  keys: WebhookListItem_Push;
   /** The endpoint of a browser's push subscription. */
   url: string;
 };
-export type WebhookAddPushResult = {
-  console?: string;
-  created_ms: number;
-  failing_ms?: number;
-  form: string;
-  /** The key that added the webhook, or resumed it after that key ended. Absent if it was added before state-machine version 3. */
-  kid?: string;
-  last: number;
-  operator: string;
-  owner: string;
-  paused?: boolean;
-  problem?: string;
-  push?: {
-    /** Its authentication secret. */
-    auth: string;
-    /** The subscription's public key. */
-    p256dh: string;
-    /** The private P-256 key whose public key the subscription names. */
-    vapid: string;
-  };
-  run: number;
-  subject?: string;
-  team?: string;
-  through: number;
-  types?: Array<string>;
-  url: string;
-  wait: string;
-  webhook: string;
-};
+export type WebhookAddPushResult = WebhookListItem;
 export type WebhookAddSlackParams = {
   /** Address of the console that the messages link to, such as https://deliberd.example. */
   console: string;
@@ -12085,35 +3454,7 @@ export type WebhookAddSlackParams = {
   /** An incoming webhook of Slack or Mattermost. */
   url: string;
 };
-export type WebhookAddSlackResult = {
-  console?: string;
-  created_ms: number;
-  failing_ms?: number;
-  form: string;
-  /** The key that added the webhook, or resumed it after that key ended. Absent if it was added before state-machine version 3. */
-  kid?: string;
-  last: number;
-  operator: string;
-  owner: string;
-  paused?: boolean;
-  problem?: string;
-  push?: {
-    /** Its authentication secret. */
-    auth: string;
-    /** The subscription's public key. */
-    p256dh: string;
-    /** The private P-256 key whose public key the subscription names. */
-    vapid: string;
-  };
-  run: number;
-  subject?: string;
-  team?: string;
-  through: number;
-  types?: Array<string>;
-  url: string;
-  wait: string;
-  webhook: string;
-};
+export type WebhookAddSlackResult = WebhookListItem;
 export type WebhookDeliveredParams = {
   marks: ReadonlyArray<{
     last: number;
@@ -12124,9 +3465,7 @@ export type WebhookDeliveredParams = {
     webhook: string;
   }>;
 };
-export type WebhookDeliveredResult = {
-  done: boolean;
-};
+export type WebhookDeliveredResult = WebhookKeyResult;
 export type WebhookKeyParams = {
   /** x of the public key with which the node signs what it delivers. */
   key: string;
@@ -12163,14 +3502,7 @@ export type WebhookListItem = {
   owner: string;
   paused?: boolean;
   problem?: string;
-  push?: {
-    /** Its authentication secret. */
-    auth: string;
-    /** The subscription's public key. */
-    p256dh: string;
-    /** The private P-256 key whose public key the subscription names. */
-    vapid: string;
-  };
+  push?: WebhookListItem_Push;
   run: number;
   subject?: string;
   team?: string;
@@ -12180,74 +3512,15 @@ export type WebhookListItem = {
   wait: string;
   webhook: string;
 };
-export type WebhookRemoveParams = {
-  /** The webhook's id. */
-  webhook: string;
-};
-export type WebhookRemoveResult = {
-  console?: string;
-  created_ms: number;
-  failing_ms?: number;
-  form: string;
-  /** The key that added the webhook, or resumed it after that key ended. Absent if it was added before state-machine version 3. */
-  kid?: string;
-  last: number;
-  operator: string;
-  owner: string;
-  paused?: boolean;
-  problem?: string;
-  push?: {
-    /** Its authentication secret. */
-    auth: string;
-    /** The subscription's public key. */
-    p256dh: string;
-    /** The private P-256 key whose public key the subscription names. */
-    vapid: string;
-  };
-  run: number;
-  subject?: string;
-  team?: string;
-  through: number;
-  types?: Array<string>;
-  url: string;
-  wait: string;
-  webhook: string;
-};
+export type WebhookRemoveParams = WebhookTestParams;
+export type WebhookRemoveResult = WebhookListItem;
 export type WebhookResumeParams = {
   /** Redeliver the events after this index of the decision log; by default delivery continues where it stopped. */
   after?: number;
   /** The webhook's id. */
   webhook: string;
 };
-export type WebhookResumeResult = {
-  console?: string;
-  created_ms: number;
-  failing_ms?: number;
-  form: string;
-  /** The key that added the webhook, or resumed it after that key ended. Absent if it was added before state-machine version 3. */
-  kid?: string;
-  last: number;
-  operator: string;
-  owner: string;
-  paused?: boolean;
-  problem?: string;
-  push?: {
-    /** Its authentication secret. */
-    auth: string;
-    /** The subscription's public key. */
-    p256dh: string;
-    /** The private P-256 key whose public key the subscription names. */
-    vapid: string;
-  };
-  run: number;
-  subject?: string;
-  team?: string;
-  through: number;
-  types?: Array<string>;
-  url: string;
-  wait: string;
-  webhook: string;
-};
+export type WebhookResumeResult = WebhookListItem;
 export type WebhookTestParams = {
   /** The webhook's id. */
   webhook: string;
@@ -12259,18 +3532,8 @@ export type WebhookTestResult = {
 export type AcpConfiguredData = {
   action_id: string;
   actor: string;
-  clearances: Array<{
-    kind?: "agent" | "human" | "operator";
-    /** Clearance level. Omit it to remove the setting. */
-    level?: number;
-    principal?: string;
-  }> | null;
-  escalate: Array<{
-    /** A domain, a domain and everything below it (risk.*), or everything (*). */
-    domain: string;
-    /** Id of the policy, kept with the escalation. */
-    policy: string;
-  }> | null;
+  clearances: Array<AcpConfiguredData_ClearancesItem> | null;
+  escalate: Array<AcpConfiguredData_EscalateItem> | null;
   grace_ms?: number;
   hypotheses: string;
   levels: Array<string> | null;
@@ -12278,111 +3541,16 @@ export type AcpConfiguredData = {
   operator?: string;
   /** The fields that this operator has set. The others come from the shared settings. */
   own?: Array<string>;
-  responsible?: Array<{
-    domain: string;
-    /** If set, only these humans are asked and may resolve the escalation. */
-    humans?: Array<string>;
-    name: string;
-  }>;
+  responsible?: Array<AcpConfiguredData_ResponsibleItem>;
   /** Clearances from the shared settings that this operator has not replaced. They admit no other operator's principal to a tool call. */
-  shared_clearances?: Array<{
-    kind?: "agent" | "human" | "operator";
-    /** Clearance level. Omit it to remove the setting. */
-    level?: number;
-    principal?: string;
-  }>;
+  shared_clearances?: Array<AcpConfiguredData_ClearancesItem>;
   /** This operator owns a quorum of the voters, so it changes the shared settings too. */
   writes_shared?: boolean;
 };
 export type AcpDecidedData = {
   action_id?: string;
   actor?: string;
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
+  approval?: AcpListItem_Approval;
   auto?: boolean;
   caused_by: string;
   decided_at: string;
@@ -12391,28 +3559,12 @@ export type AcpDecidedData = {
   escalation?: string;
   event_id: string;
   event_type: "decision";
-  exact: {
-    votes_against: string;
-    votes_for: string;
-  };
+  exact: AcpDecidedData_Exact;
   outcome: "approved" | "rejected" | "escalated" | "expired";
   payload_hash?: string;
   policy?: string;
   proposal_id: string;
-  requires?: Array<{
-    /** For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes. */
-    answer?: unknown;
-    /** For bounce: SHA-256 of the document that the run must end with. */
-    document_sha256?: string;
-    /** An existing proposal, round or run. */
-    id: string;
-    /** Principal that must have opened the required proposal, round or run. */
-    opener?: string;
-    /** The outcome, as its own protocol names it. */
-    outcome?: string;
-    progress: "open" | "met" | "failed";
-    protocol: "acp" | "agora" | "deliberatic" | "bounce";
-  }>;
+  requires?: Array<AcpGetResult_RequiresItem>;
   responsible?: string;
   schema_version: string;
   supersedes?: string;
@@ -12446,20 +3598,7 @@ export type AcpSubmittedData = {
   proposal_id: string;
   quorum: number;
   quorum_policy?: string;
-  requires?: Array<{
-    /** For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes. */
-    answer?: unknown;
-    /** For bounce: SHA-256 of the document that the run must end with. */
-    document_sha256?: string;
-    /** An existing proposal, round or run. */
-    id: string;
-    /** Principal that must have opened the required proposal, round or run. */
-    opener?: string;
-    /** The outcome, as its own protocol names it. */
-    outcome?: string;
-    progress: "open" | "met" | "failed";
-    protocol: "acp" | "agora" | "deliberatic" | "bounce";
-  }>;
+  requires?: Array<AcpGetResult_RequiresItem>;
   threshold?: string;
   type: string;
 };
@@ -12477,51 +3616,11 @@ export type AgoraAcknowledgedData = {
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
   /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  rule?: AcpGetResult_Rule;
   /** The members in whose inboxes the emergency stays. */
   waiting?: Array<string>;
 };
-export type AgoraDelegatedData = {
-  actionId: string;
-  agentId: string;
-  /** Delegation is allowed, so one voter may have cast several votes. */
-  allowDelegation?: boolean;
-  before?: string;
-  domain?: string;
-  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
-  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
-  proposerId: string;
-  /** Name of the round, PROPOSER/ID. */
-  roundId: string;
-  /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  tally: {
-    abstainWeight: number;
-    noWeight: number;
-    votersRegistered: number;
-    votesCast: number;
-    yesWeight: number;
-  };
-  to?: string;
-};
+export type AgoraDelegatedData = AgoraRevokedData;
 export type AgoraProposedData = {
   actionHash: string;
   actionId: string;
@@ -12534,23 +3633,11 @@ export type AgoraProposedData = {
   electorate: "named-by-proposer" | "grant-holders" | "rule-members";
   proposerId: string;
   /** How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}. */
-  quorum: {
-    type: "count" | "fraction";
-    value: unknown;
-  };
+  quorum: AgoraListItem_Quorum;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
   /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  rule?: AcpGetResult_Rule;
   startWithinMs?: number;
   timeoutMs?: number;
   vetoers: Array<string> | null;
@@ -12563,92 +3650,7 @@ export type AgoraResolvedData = {
   agentId?: string;
   /** Delegation is allowed, so one voter may have cast several votes. */
   allowDelegation?: boolean;
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
+  approval?: AcpListItem_Approval;
   castBy?: Record<string, string>;
   dissent: Array<{
     agentId: string;
@@ -12675,45 +3677,11 @@ export type AgoraResolvedData = {
     updates: Array<string> | null;
   };
   proposerId: string;
-  resolution: {
-    emergency?: {
-      agentId: string;
-      castAt?: number;
-      choice: string;
-      reason?: string;
-    };
-    outcome: string;
-    resolvedAt: number;
-    tally?: {
-      abstainWeight: number;
-      noWeight: number;
-      votersRegistered: number;
-      votesCast: number;
-      yesWeight: number;
-    };
-    veto?: {
-      agentId: string;
-      castAt?: number;
-      reason?: string;
-    };
-    withdrawal?: {
-      agentId?: string;
-      reason?: string;
-    };
-  };
+  resolution: AgoraListItem_Resolution;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
   /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  rule?: AcpGetResult_Rule;
 };
 export type AgoraRevokedData = {
   actionId: string;
@@ -12728,23 +3696,8 @@ export type AgoraRevokedData = {
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
   /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  tally: {
-    abstainWeight: number;
-    noWeight: number;
-    votersRegistered: number;
-    votesCast: number;
-    yesWeight: number;
-  };
+  rule?: AcpGetResult_Rule;
+  tally: AgoraListItem_Tally;
   to?: string;
 };
 export type AgoraVetoedData = {
@@ -12761,16 +3714,7 @@ export type AgoraVetoedData = {
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
   /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
+  rule?: AcpGetResult_Rule;
 };
 export type AgoraVotedData = {
   actionId: string;
@@ -12788,148 +3732,13 @@ export type AgoraVotedData = {
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
   /** The domain's rule under which the round was opened, if it has one. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  tally: {
-    abstainWeight: number;
-    noWeight: number;
-    votersRegistered: number;
-    votesCast: number;
-    yesWeight: number;
-  };
+  rule?: AcpGetResult_Rule;
+  tally: AgoraListItem_Tally;
 };
-export type BounceAcceptedData = {
-  agents: Array<string> | null;
-  /** The agents with an accepted answer. A run can converge before the second has had a turn. */
-  authors: Array<string> | null;
-  /** Number of answers so far, including rejected ones. */
-  calls: number;
-  /** Deadline of the current turn, in Unix milliseconds. */
-  deadline_ms?: number;
-  /** SHA-256 of the current document, which is the final one once the run has ended. */
-  document_sha256: string;
-  outcome?: "converged" | "adjudicated" | "stuck" | "aborted";
-  passes: number;
-  /** SHA-256 of the last signed answer, or of the start. Each answer names the one before it. */
-  previous: string;
-  private?: boolean;
-  /** Why the run is stuck or was aborted. */
-  reason?: string;
-  /** 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document. */
-  rules?: number;
-  run: string;
-  starter: string;
-  /** The current turn; absent once the run has ended. */
-  turn?: {
-    agent: string;
-    attempt: number;
-    call: number;
-    final: boolean;
-    pass: number;
-    role: string;
-  };
-};
-export type BounceEndedData = {
-  agents: Array<string> | null;
-  /** The agents with an accepted answer. A run can converge before the second has had a turn. */
-  authors: Array<string> | null;
-  /** Number of answers so far, including rejected ones. */
-  calls: number;
-  /** Deadline of the current turn, in Unix milliseconds. */
-  deadline_ms?: number;
-  /** SHA-256 of the current document, which is the final one once the run has ended. */
-  document_sha256: string;
-  outcome?: "converged" | "adjudicated" | "stuck" | "aborted";
-  passes: number;
-  /** SHA-256 of the last signed answer, or of the start. Each answer names the one before it. */
-  previous: string;
-  private?: boolean;
-  /** Why the run is stuck or was aborted. */
-  reason?: string;
-  /** 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document. */
-  rules?: number;
-  run: string;
-  starter: string;
-  /** The current turn; absent once the run has ended. */
-  turn?: {
-    agent: string;
-    attempt: number;
-    call: number;
-    final: boolean;
-    pass: number;
-    role: string;
-  };
-};
-export type BounceRejectedData = {
-  agents: Array<string> | null;
-  /** The agents with an accepted answer. A run can converge before the second has had a turn. */
-  authors: Array<string> | null;
-  /** Number of answers so far, including rejected ones. */
-  calls: number;
-  /** Deadline of the current turn, in Unix milliseconds. */
-  deadline_ms?: number;
-  /** SHA-256 of the current document, which is the final one once the run has ended. */
-  document_sha256: string;
-  outcome?: "converged" | "adjudicated" | "stuck" | "aborted";
-  passes: number;
-  /** SHA-256 of the last signed answer, or of the start. Each answer names the one before it. */
-  previous: string;
-  private?: boolean;
-  /** Why the run is stuck or was aborted. */
-  reason?: string;
-  /** 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document. */
-  rules?: number;
-  run: string;
-  starter: string;
-  /** The current turn; absent once the run has ended. */
-  turn?: {
-    agent: string;
-    attempt: number;
-    call: number;
-    final: boolean;
-    pass: number;
-    role: string;
-  };
-};
-export type BounceStartedData = {
-  agents: Array<string> | null;
-  /** The agents with an accepted answer. A run can converge before the second has had a turn. */
-  authors: Array<string> | null;
-  /** Number of answers so far, including rejected ones. */
-  calls: number;
-  /** Deadline of the current turn, in Unix milliseconds. */
-  deadline_ms?: number;
-  /** SHA-256 of the current document, which is the final one once the run has ended. */
-  document_sha256: string;
-  outcome?: "converged" | "adjudicated" | "stuck" | "aborted";
-  passes: number;
-  /** SHA-256 of the last signed answer, or of the start. Each answer names the one before it. */
-  previous: string;
-  private?: boolean;
-  /** Why the run is stuck or was aborted. */
-  reason?: string;
-  /** 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document. */
-  rules?: number;
-  run: string;
-  starter: string;
-  /** The current turn; absent once the run has ended. */
-  turn?: {
-    agent: string;
-    attempt: number;
-    call: number;
-    final: boolean;
-    pass: number;
-    role: string;
-  };
-};
+export type BounceAcceptedData = BounceListItem;
+export type BounceEndedData = BounceListItem;
+export type BounceRejectedData = BounceListItem;
+export type BounceStartedData = BounceListItem;
 export type DeliberaticAmendmentSuggestedData = {
   at_ms: number;
   author: string;
@@ -12939,53 +3748,20 @@ export type DeliberaticAmendmentSuggestedData = {
   votes: Array<string> | null;
 };
 export type DeliberaticCertifiedData = {
-  certificate: {
-    epoch: number;
-    generation: number;
-    signers: number;
-    tolerance: number;
-    view: number;
-    voters: number;
-  };
+  certificate: DeliberaticDecidedData_Certificate;
   round: string;
 };
-export type DeliberaticChallengedData = {
-  agent: string;
-  answer?: unknown;
-  argument: string;
-  round: string;
-  target?: string;
-};
+export type DeliberaticChallengedData = DeliberaticSupportedData;
 export type DeliberaticCheckedData = {
   checker: string;
-  findings: Array<{
-    /** Id of the argument that has the quotation. */
-    argument: string;
-    /** Whether the document has the text, apart from white space. */
-    found: boolean;
-    /** Index of the quotation in the argument's evidence, from 0. */
-    item: number;
-    /** What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text. */
-    sha256: string;
-  }> | null;
-  outcome?: {
-    clear: boolean;
-    gap_nano: number | null;
-    outcome_hash: string;
-    tau_nano: number;
-    winner: string;
-  };
+  findings: Array<DeliberaticCheckParams_FindingsItem> | null;
+  outcome?: DeliberaticCheckedData_Outcome;
   round: string;
 };
 export type DeliberaticConfirmedData = {
   accept: boolean;
   agent: string;
-  count?: {
-    accepts: number;
-    declined?: number;
-    participants: number;
-    rejects: number;
-  };
+  count?: DeliberaticConfirmedData_Count;
   round: string;
   standing: boolean;
   winner?: string;
@@ -12993,92 +3769,7 @@ export type DeliberaticConfirmedData = {
 export type DeliberaticDecidedData = {
   answer?: unknown;
   answers_for?: Array<string>;
-  approval?: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  };
+  approval?: AcpListItem_Approval;
   asked?: {
     domain?: string;
     opener: string;
@@ -13093,21 +3784,9 @@ export type DeliberaticDecidedData = {
     title: string;
   };
   author?: string;
-  certificate: {
-    epoch: number;
-    generation: number;
-    signers: number;
-    tolerance: number;
-    view: number;
-    voters: number;
-  } | null;
+  certificate: DeliberaticDecidedData_Certificate | null;
   closed_by: string;
-  confirmations?: {
-    accepts: number;
-    declined?: number;
-    participants: number;
-    rejects: number;
-  };
+  confirmations?: DeliberaticConfirmedData_Count;
   decided_ms: number;
   dissents: Array<{
     agent: string;
@@ -13118,35 +3797,16 @@ export type DeliberaticDecidedData = {
   }> | null;
   evidence_chain?: string;
   evidence_root?: string;
-  forecast?: {
-    outcomes: number;
-    overrules_head_count: boolean;
-    probability: number;
-  };
+  forecast?: DeliberaticDecidedData_Forecast;
   gap_nano: number | null;
-  head_count?: {
-    /** Present if the two differ: whether the strongest has overruled the head count. */
-    credit?: "spent" | "lacking";
-    /** Holders that do not count, because their quotations are false. */
-    excluded?: Array<string>;
-    /** True if another position has as many holders, so that the winner is drawn by lot. */
-    tied?: boolean;
-    /** The strongest position. */
-    weighted: string;
-    /** The position with the most holders. */
-    winner: string;
-  };
+  head_count?: DeliberaticDecidedData_HeadCount;
   path?: string;
   reason?: string;
   reviewer?: string;
   round: string;
   shut_out?: Array<string>;
   status: string;
-  strengths: Array<{
-    author: string;
-    position: string;
-    sigma_nano: number;
-  }> | null;
+  strengths: Array<DeliberaticPreviewResult_AfterItem> | null;
   tau_nano: number;
   turnout?: {
     confirmed: number;
@@ -13176,13 +3836,7 @@ export type DeliberaticEscalatedData = {
 export type DeliberaticEvaluatedData = {
   closed_by: string;
   deadline_ms?: number;
-  outcome: {
-    clear: boolean;
-    gap_nano: number | null;
-    outcome_hash: string;
-    tau_nano: number;
-    winner: string;
-  } | null;
+  outcome: DeliberaticCheckedData_Outcome | null;
   path?: string;
   round: string;
   why: string;
@@ -13191,24 +3845,12 @@ export type DeliberaticEvidenceAddedData = {
   agent: string;
   argument: string;
   items: number;
-  outcome?: {
-    clear: boolean;
-    gap_nano: number | null;
-    outcome_hash: string;
-    tau_nano: number;
-    winner: string;
-  };
+  outcome?: DeliberaticCheckedData_Outcome;
   round: string;
 };
 export type DeliberaticEvidenceClosedData = {
   deadline_ms: number;
-  outcome: {
-    clear: boolean;
-    gap_nano: number | null;
-    outcome_hash: string;
-    tau_nano: number;
-    winner: string;
-  } | null;
+  outcome: DeliberaticCheckedData_Outcome | null;
   round: string;
   stale: Array<string> | null;
 };
@@ -13233,11 +3875,7 @@ export type DeliberaticLearnedData = {
   open?: Array<string>;
   reference?: string;
   refuted?: Array<string>;
-  results?: Array<{
-    /** The position's id. */
-    position: string;
-    right: boolean;
-  }>;
+  results?: Array<DeliberaticLearnedData_ResultsItem>;
   round: string;
   source: string;
   told?: Array<{
@@ -13257,13 +3895,7 @@ export type DeliberaticMeasuredData = {
   /** Width of the confidence interval: larger means weaker. 0 by default. */
   confidence?: number;
   evaluator: string;
-  outcome?: {
-    clear: boolean;
-    gap_nano: number | null;
-    outcome_hash: string;
-    tau_nano: number;
-    winner: string;
-  };
+  outcome?: DeliberaticCheckedData_Outcome;
   /** The round's id. */
   round: string;
   /** URI of the report. At most 512 bytes. */
@@ -13292,32 +3924,16 @@ export type DeliberaticPositionRejectedData = {
   specialist?: string;
   violations: Array<{
     description?: string;
-    facts: Array<{
-      fault?: string;
-      name: string;
-      value?: unknown;
-    }> | null;
+    facts: Array<DeliberaticPositionRejectedData_ViolationsItem_FactsItem> | null;
     id: string;
     reason: string;
     rule: string;
   }> | null;
 };
-export type DeliberaticPositionedData = {
-  agent: string;
-  answer?: unknown;
-  argument: string;
-  round: string;
-  target?: string;
-};
+export type DeliberaticPositionedData = DeliberaticSupportedData;
 export type DeliberaticPreparedData = {
   deadline_ms: number;
-  outcome: {
-    clear: boolean;
-    gap_nano: number | null;
-    outcome_hash: string;
-    tau_nano: number;
-    winner: string;
-  } | null;
+  outcome: DeliberaticCheckedData_Outcome | null;
   round: string;
   survivors: Array<string> | null;
   why: string;
@@ -13334,35 +3950,7 @@ export type DeliberaticRatedData = {
   domain?: string;
   round: string;
 };
-export type DeliberaticRatifiedData = {
-  /** Operators that have ratified the text. */
-  approvals: Array<string> | null;
-  at_ms: number;
-  hash: string;
-  /** False while more operators must ratify the same text. */
-  in_force: boolean;
-  name: string;
-  needed: number;
-  /** Up to 20 of those dissents, the oldest first. */
-  precedents?: Array<{
-    dissenter: string;
-    round: string;
-    /** Absent in events, results and the history, and once the round is archived or erased. */
-    summary?: {
-      /** The dissenter's answer, in the same form; absent if it held no position. */
-      answer?: string;
-      /** Up to 1,000 characters of its arguments for that answer and against the winner. */
-      argued?: string;
-      title: string;
-      /** The answer that won, as JSON text of up to 200 characters. */
-      verdict: string;
-      vindicated_by: string;
-    };
-  }>;
-  version: number;
-  /** Dissents vindicated while the previous version was in force. */
-  vindicated_dissents?: number;
-};
+export type DeliberaticRatifiedData = DeliberaticRatifyResult;
 export type DeliberaticRelatedData = {
   agent: string;
   cross_reference: boolean;
@@ -13409,81 +3997,7 @@ export type DeliberaticWithdrawnData = {
   argument: string;
   round: string;
 };
-export type GateAllowedData = {
-  /** Absent in an offer. */
-  approved_by?: Array<string>;
-  expires_ms: number;
-  /** The requester, who alone can use it. */
-  gate: string;
-  /** Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first. */
-  narrower?: Array<{
-    /** similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths. */
-    kind: "similar" | "exact";
-    scopes: Array<{
-      /** The words name the arguments that are paths, and all other arguments are free. */
-      named?: boolean;
-      /** Clean paths with slashes. Each includes everything below it. */
-      paths?: Array<string>;
-      /** Any further words may follow. */
-      prefix?: boolean;
-      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-      words?: Array<string>;
-    }> | null;
-  }>;
-  /** The requester's owner. Only once it is given, from state-machine version 4. */
-  owner?: string;
-  /** What the call does. Only in an offer, from state-machine version 4. */
-  parts?: Array<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: Array<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: Array<string>;
-  }>;
-  /** Where it was offered, as the requester says. It applies in any project. From state-machine version 4. */
-  project?: string;
-  /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
-  rule?: {
-    /** The pattern of the record. */
-    domain: string;
-    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-    reset?: number;
-    /** SHA-256 of the canonical JSON of the record. */
-    sha256: string;
-    /** Counts the record's changes, from 1. */
-    version: number;
-  };
-  /** The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited. */
-  run?: string;
-  scopes: Array<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: Array<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: Array<string>;
-  }> | null;
-  server: string;
-  /** The decision that gives it. */
-  subject: string;
-  /** Who decides. It applies only under rules with the same terms. */
-  terms: {
-    domain?: string;
-    quorum?: number;
-    sha256: string;
-    /** A covered request must start within this time of the use. */
-    start_within_ms?: number;
-  };
-  tool: string;
-  uses: number;
-  /** The call is classified, and you only manage its requester. The scopes are left out. */
-  withheld?: boolean;
-};
+export type GateAllowedData = GateAllowResult;
 export type GateChangedData = {
   call_sha256: string;
   lapsed?: "approval_lapsed" | "approval_revoked";
@@ -13511,15 +4025,7 @@ export type GateConcludedData = {
   title: string;
   tool_call?: boolean;
 };
-export type GateConsumedData = {
-  /** The only attempt that may consume the decision. */
-  attempt: string;
-  /** Until when a retry can take over. */
-  expires_ms: number;
-  /** The voided decision on an identical call, which may have run. */
-  repeats?: string;
-  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
-};
+export type GateConsumedData = GateResumedData;
 export type GateEndedData = {
   by: string;
   domain?: string;
@@ -13536,41 +4042,13 @@ export type GateLoggedData = {
   actor: string;
   /** The number of the first row in that source, from 1. */
   first: number;
-  gap?: {
-    /** skipped: row numbers are left out. chain: previous is not the last batch's hash. source: the agent has begun another audit file. */
-    cause: "skipped" | "chain" | "source";
-    /** How many rows are left out. */
-    missing?: number;
-  };
+  gap?: GateLogResult_Gap;
   /** Its owner at that time. */
   owner?: string;
-  policy: {
-    /** Of the record that holds it; absent for a file. */
-    domain?: string;
-    sha256: string;
-    version?: number;
-  };
+  policy: GateLogParams_Policy;
   /** SHA-256 of the canonical JSON of the source's previous batch. */
   previous?: string;
-  rows: Array<{
-    /** The coding agent, such as claude-code. */
-    agent?: string;
-    /** Only if the policy asks for them; at most 4 KiB. */
-    arguments?: unknown;
-    call: string;
-    /** The programs of a shell line, without their operands. */
-    program?: string;
-    project?: string;
-    result: "allowed" | "deferred" | "denied" | "approved" | "standing" | "rejected" | "timed-out" | "failed";
-    rule?: string;
-    run?: string;
-    server: string;
-    /** The decision or standing approval that the agent names. Only that one's own item proves it. */
-    subject?: string;
-    /** By the agent's clock. */
-    time_ms: number;
-    tool: string;
-  }> | null;
+  rows: Array<GateLogParams_RowsItem> | null;
   /** A random id of one audit file. */
   source: string;
 };
@@ -13581,20 +4059,8 @@ export type GateRedeemedData = {
   /** The push that the server has taken. */
   sha256?: string;
 };
-export type GateReleasedData = {
-  /** The only attempt that may consume the decision. */
-  attempt: string;
-  /** Until when a retry can take over. */
-  expires_ms: number;
-  /** The voided decision on an identical call, which may have run. */
-  repeats?: string;
-  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
-};
-export type GateReportedData = {
-  /** Who proposed the call. */
-  gate: string;
-  result?: "ran" | "failed" | "unknown" | "not_run";
-};
+export type GateReleasedData = GateResumedData;
+export type GateReportedData = GateReportResult;
 export type GateResumedData = {
   /** The only attempt that may consume the decision. */
   attempt: string;
@@ -13604,128 +4070,800 @@ export type GateResumedData = {
   repeats?: string;
   state: "waiting" | "away" | "forwarded" | "refused" | "voided";
 };
-export type GateRetractedData = {
-  by: string;
-  /** A retraction has ended the approval, and not only taken one yes from it. */
-  ended?: boolean;
-  /** The push that the server has taken. */
-  sha256?: string;
-};
-export type GateRevokedData = {
-  by: string;
-  domain?: string;
-  gate: string;
-  owner?: string;
-  project?: string;
-  reason?: string;
-  run?: string;
-  /** What it covered. */
-  title?: string;
-};
+export type GateRetractedData = GateRedeemedData;
+export type GateRevokedData = GateEndedData;
 export type GateUsedData = {
-  approval: {
-    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
-    approved: boolean;
-    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
-    approved_by: Array<string> | null;
-    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
-    approvers?: Array<{
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    }>;
-    /** SHA-256 of the canonical JSON of the action, payload or task. */
-    call_sha256: string;
-    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
-    content_sha256?: string;
-    /** The member who has ended the decision as an emergency. approved is then false. */
-    emergency?: {
-      /** The action as the approver signed it. Absent in the use of a standing approval. */
-      answer?: unknown;
-      id: string;
-      /** The operator that installed the origin. */
-      installed_by?: string;
-      /** The key that signed the answer. */
-      kid: string;
-      operator: string;
-      /** The nearest key that an operator has installed, among that key and those that it came from. */
-      origin: string;
-      /** The passkey whose assertion is in the answer, if it has one. */
-      passkey?: {
-        jwk: {
-          crv: "P-256" | "Ed25519" | "";
-          e?: string;
-          kty: "EC" | "OKP" | "RSA";
-          n?: string;
-          x: string;
-          y: string;
-        };
-        /** SHA-256 of the canonical JSON of jwk, in base64url. */
-        kid: string;
-        /** The web origins of the pages that may use it. */
-        origins: Array<string> | null;
-        /** The relying party ID, a DNS name. */
-        rp_id: string;
-      };
-    };
-    /** Fewest approvers with which the decision's rule approves. */
-    needed: number;
-    requester: string;
-    /** The domain's rule under which the decision was opened, if it has one. */
-    rule?: {
-      /** The pattern of the record. */
-      domain: string;
-      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
-      reset?: number;
-      /** SHA-256 of the canonical JSON of the record. */
-      sha256: string;
-      /** Counts the record's changes, from 1. */
-      version: number;
-    };
-    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
-    standing?: Array<string>;
-  } | null;
+  approval: AcpListItem_Approval | null;
   call?: unknown;
   domain?: string;
   instead_of?: string;
   owner?: string;
-  parts: Array<{
-    /** The words name the arguments that are paths, and all other arguments are free. */
-    named?: boolean;
-    /** Clean paths with slashes. Each includes everything below it. */
-    paths?: Array<string>;
-    /** Any further words may follow. */
-    prefix?: boolean;
-    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
-    words?: Array<string>;
-  }> | null;
+  parts: Array<GateUsedData_PartsItem> | null;
   project?: string;
   run?: string;
   tool?: string;
+};
+type AcpConfiguredData_ClearancesItem = {
+  kind?: "agent" | "human" | "operator";
+  /** Clearance level. Omit it to remove the setting. */
+  level?: number;
+  principal?: string;
+};
+type AcpConfiguredData_EscalateItem = {
+  /** A domain, a domain and everything below it (risk.*), or everything (*). */
+  domain: string;
+  /** Id of the policy, kept with the escalation. */
+  policy: string;
+};
+type AcpConfiguredData_ResponsibleItem = {
+  domain: string;
+  /** If set, only these humans are asked and may resolve the escalation. */
+  humans?: Array<string>;
+  name: string;
+};
+type RegistryPasskeyParams_Jwk = {
+  crv: "P-256" | "Ed25519" | "";
+  e?: string;
+  kty: "EC" | "OKP" | "RSA";
+  n?: string;
+  x: string;
+  y: string;
+};
+type AcpListItem_Approval_Emergency = {
+  /** The action as the approver signed it. Absent in the use of a standing approval. */
+  answer?: unknown;
+  id: string;
+  /** The operator that installed the origin. */
+  installed_by?: string;
+  /** The key that signed the answer. */
+  kid: string;
+  operator: string;
+  /** The nearest key that an operator has installed, among that key and those that it came from. */
+  origin: string;
+  /** The passkey whose assertion is in the answer, if it has one. */
+  passkey?: {
+    jwk: RegistryPasskeyParams_Jwk;
+    /** SHA-256 of the canonical JSON of jwk, in base64url. */
+    kid: string;
+    /** The web origins of the pages that may use it. */
+    origins: Array<string> | null;
+    /** The relying party ID, a DNS name. */
+    rp_id: string;
+  };
+};
+type AcpGetResult_Rule = {
+  /** The pattern of the record. */
+  domain: string;
+  /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
+  reset?: number;
+  /** SHA-256 of the canonical JSON of the record. */
+  sha256: string;
+  /** Counts the record's changes, from 1. */
+  version: number;
+};
+type AcpListItem_Approval = {
+  /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
+  approved: boolean;
+  /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
+  approved_by: Array<string> | null;
+  /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+  approvers?: Array<AcpListItem_Approval_Emergency>;
+  /** SHA-256 of the canonical JSON of the action, payload or task. */
+  call_sha256: string;
+  /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
+  content_sha256?: string;
+  /** The member who has ended the decision as an emergency. approved is then false. */
+  emergency?: AcpListItem_Approval_Emergency;
+  /** Fewest approvers with which the decision's rule approves. */
+  needed: number;
+  requester: string;
+  /** The domain's rule under which the decision was opened, if it has one. */
+  rule?: AcpGetResult_Rule;
+  /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
+  standing?: Array<string>;
+};
+type AcpDecidedData_Exact = {
+  votes_against: string;
+  votes_for: string;
+};
+type AcpGetResult_RequiresItem = {
+  /** For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes. */
+  answer?: unknown;
+  /** For bounce: SHA-256 of the document that the run must end with. */
+  document_sha256?: string;
+  /** An existing proposal, round or run. */
+  id: string;
+  /** Principal that must have opened the required proposal, round or run. */
+  opener?: string;
+  /** The outcome, as its own protocol names it. */
+  outcome?: string;
+  progress: "open" | "met" | "failed";
+  protocol: "acp" | "agora" | "deliberatic" | "bounce";
+};
+type AcpGetResult_Held = {
+  /** The coding agent, such as claude-code, or exec. Absent behind a gate. */
+  agent?: string;
+  /** The risky effects that the requester has recognized in the call. It may have others. */
+  does?: Array<"publish" | "merge" | "deploy" | "spend" | "secrets" | "destroy">;
+  /** For each replacement of an edit, or each hunk of a patch: the line of the file at which it begins, or 0 if that is unknown. */
+  lines?: Array<number>;
+  /** The name of the agent's project. */
+  project?: string;
+  /** The project's directory. */
+  root?: string;
+  /** The name of the policy's rule. */
+  rule?: string;
+  /** Names this run of the agent or gate. */
+  run?: string;
+};
+type AcpGetResult_QuorumPolicy = {
+  /** For a weighted quorum: the total response weight that resolves the proposal. */
+  threshold?: number;
+  type: "weighted" | "unanimous";
+};
+type AcpSubmitParams_Held = {
+  /** The coding agent, such as claude-code, or exec. Absent behind a gate. */
+  agent?: string;
+  /** The risky effects that the requester has recognized in the call. It may have others. */
+  does?: ReadonlyArray<"publish" | "merge" | "deploy" | "spend" | "secrets" | "destroy">;
+  /** For each replacement of an edit, or each hunk of a patch: the line of the file at which it begins, or 0 if that is unknown. */
+  lines?: ReadonlyArray<number>;
+  /** The name of the agent's project. */
+  project?: string;
+  /** The project's directory. */
+  root?: string;
+  /** The name of the policy's rule. */
+  rule?: string;
+  /** Names this run of the agent or gate. */
+  run?: string;
+};
+type AgoraVetoParams_Passkey = {
+  /** As the browser gives it, in base64url without padding. */
+  authenticator_data: string;
+  /** clientDataJSON, likewise. */
+  client_data: string;
+  /** The passkey's thumbprint. */
+  kid: string;
+  /** Likewise. */
+  signature: string;
+};
+type AgoraGetResult_VotesValue = {
+  agentId: string;
+  castAt?: number;
+  choice: string;
+  reason?: string;
+};
+type AgoraListItem_Tally = {
+  abstainWeight: number;
+  noWeight: number;
+  votersRegistered: number;
+  votesCast: number;
+  yesWeight: number;
+};
+type AgoraGetResult_Veto = {
+  agentId: string;
+  castAt?: number;
+  reason?: string;
+};
+type AgoraListItem_Resolution = {
+  emergency?: AgoraGetResult_VotesValue;
+  outcome: string;
+  resolvedAt: number;
+  tally?: AgoraListItem_Tally;
+  veto?: AgoraGetResult_Veto;
+  withdrawal?: {
+    agentId?: string;
+    reason?: string;
+  };
+};
+type AgoraListItem_Quorum = {
+  type: "count" | "fraction";
+  value: unknown;
+};
+type GateUseParams_Request = {
+  /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
+  id: string;
+  /** Hash of the call, with which a repeat finds out whether it is the same. */
+  key: string;
+  /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
+  require?: object;
+};
+type BounceListItem_Turn = {
+  agent: string;
+  attempt: number;
+  call: number;
+  final: boolean;
+  pass: number;
+  role: string;
+};
+type BouncePassResult_Result_Raw = {
+  clarify: number;
+  contested: number;
+  custom?: number;
+};
+type BouncePassResult_Result_WarningsItem = {
+  detail?: string;
+  line?: number;
+  marker?: string;
+  type: string;
+};
+type BouncePassResult_Result = {
+  accepted: boolean;
+  added: number;
+  after: BouncePassResult_Result_Raw;
+  agent: string;
+  attempt: number;
+  before: BouncePassResult_Result_Raw;
+  call: number;
+  completed: boolean;
+  final: boolean;
+  kept: number;
+  outcome?: string;
+  pass: number;
+  raw: BouncePassResult_Result_Raw;
+  report?: Array<{
+    chose: string;
+    marker: string;
+    tag: string;
+    why: string;
+  }>;
+  resolved: number;
+  role: string;
+  violations?: Array<BouncePassResult_Result_WarningsItem>;
+  warnings?: Array<BouncePassResult_Result_WarningsItem>;
+  words: number;
+};
+type CoalitionCreateParams_InvitationsItem = {
+  /** x of the invitation's public key */
+  key: string;
+  participant: string;
+  /** Roles that the participant may take; any by default. */
+  roles?: ReadonlyArray<string>;
+};
+type CoalitionEnrollParams_Scope = {
+  audience: "coalition" | "roles" | "participants" | "self" | "host";
+  participants?: ReadonlyArray<string>;
+  /** Paths of members that only the host and the Steward see. */
+  redact?: ReadonlyArray<string>;
+  roles?: ReadonlyArray<string>;
+};
+type CoalitionSignParams_Verdict = {
+  action: "allow" | "redact" | "escalate" | "block";
+  /** For the sender. */
+  explain?: string;
+  /** The policy that decided; none allows. */
+  policy_id?: string;
+  /** Paths to add to scope.redact, sorted. */
+  redact?: ReadonlyArray<string>;
+};
+type CoalitionSubmitParams_EnvelopesItem_Agent = {
+  crv: "Ed25519";
+  kid: string;
+  kty: "OKP";
+  x: string;
+};
+type DeliberaticDecidedData_Certificate = {
+  epoch: number;
+  generation: number;
+  signers: number;
+  tolerance: number;
+  view: number;
+  voters: number;
+};
+type DeliberaticConfirmedData_Count = {
+  accepts: number;
+  declined?: number;
+  participants: number;
+  rejects: number;
+};
+type DeliberaticDecidedData_Forecast = {
+  outcomes: number;
+  overrules_head_count: boolean;
+  probability: number;
+};
+type DeliberaticDecidedData_HeadCount = {
+  /** Present if the two differ: whether the strongest has overruled the head count. */
+  credit?: "spent" | "lacking";
+  /** Holders that do not count, because their quotations are false. */
+  excluded?: Array<string>;
+  /** True if another position has as many holders, so that the winner is drawn by lot. */
+  tied?: boolean;
+  /** The strongest position. */
+  weighted: string;
+  /** The position with the most holders. */
+  winner: string;
+};
+type DeliberaticPreviewResult_AfterItem = {
+  author: string;
+  position: string;
+  sigma_nano: number;
+};
+type DeliberaticPreviewParams_EvidenceItem = {
+  /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
+  confidence?: number;
+  /** Name of the quoted document; needed if the round has several. */
+  document?: string;
+  /** A measurement that is recorded but does not affect the weight. */
+  latency_ms?: number;
+  /** Alias of sample_size. */
+  n?: number;
+  /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
+  output?: string;
+  /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
+  quote?: string;
+  sample_size?: number;
+  /** URI of the evidence's source. At most 512 bytes. */
+  source?: string;
+  /** Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future. */
+  timestamp?: string;
+  /** A measurement that is recorded but does not affect the weight. */
+  tokens?: number;
+  type: "performance" | "resource" | "schema" | "latency" | "historical" | "external";
+  /** Value normalized to the range 0 to 1. An item without a value is recorded but has no weight. */
+  value?: number;
+};
+type DeliberaticCheckParams_FindingsItem = {
+  /** Id of the argument that has the quotation. */
+  argument: string;
+  /** Whether the document has the text, apart from white space. */
+  found: boolean;
+  /** Index of the quotation in the argument's evidence, from 0. */
+  item: number;
+  /** What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text. */
+  sha256: string;
+};
+type DeliberaticRatifyResult_PrecedentsItem = {
+  dissenter: string;
+  round: string;
+  /** Absent in events, results and the history, and once the round is archived or erased. */
+  summary?: {
+    /** The dissenter's answer, in the same form; absent if it held no position. */
+    answer?: string;
+    /** Up to 1,000 characters of its arguments for that answer and against the winner. */
+    argued?: string;
+    title: string;
+    /** The answer that won, as JSON text of up to 200 characters. */
+    verdict: string;
+    vindicated_by: string;
+  };
+};
+type DeliberaticPositionRejectedData_ViolationsItem_FactsItem = {
+  fault?: string;
+  name: string;
+  value?: unknown;
+};
+type DeliberaticExplainResult_ArgumentsItem_PreferencesItem = {
+  delta_nano: number;
+  facts?: Array<DeliberaticPositionRejectedData_ViolationsItem_FactsItem>;
+  id: string;
+  reason?: string;
+};
+type DeliberaticExplainResult_ArgumentsItem_UncountedItem = {
+  at_ms: number;
+  relation: string;
+  to: string;
+};
+type DeliberaticExplainResult_Constitution = {
+  hash: string;
+  version: number;
+};
+type DeliberaticExplainResult_Credit = {
+  /** Whether the account could pay for an overruling when the round was opened or last evaluated. */
+  available: boolean;
+  /** The claimed domain that encloses the round's. */
+  claim?: string;
+  /** Outside claimed domains: the opener's operator. */
+  operator?: string;
+};
+type DeliberaticExplainResult_Flip = {
+  argument: string;
+  change_nano: number;
+  from_weight_nano: number;
+  then: string;
+  to_weight_nano: number;
+};
+type DeliberaticExplainResult_MeasurementsItem = {
+  /** The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes. */
+  answer?: unknown;
+  answer_hash?: string;
+  /** Width of the confidence interval: larger means weaker. 0 by default. */
+  confidence?: number;
+  evaluator: string;
+  /** The round's id. */
+  round: string;
+  /** URI of the report. At most 512 bytes. */
+  source?: string;
+  /** What was measured, as free text. At most 4096 bytes. */
+  text?: string;
+  /** How strongly it supports the answer; 1 by default. */
+  value?: number;
+};
+type DeliberaticExplainResult_Needs = {
+  conflict_path: boolean;
+  human_review: boolean;
+  majority?: boolean;
+  rules: Array<string> | null;
+  supermajority: boolean;
+};
+type DeliberaticExplainResult_Quorum = {
+  /** Every round has a domain within this pattern, and all who have authority there take part. */
+  electorate?: string;
+  /** Least share of the participants that confirms a clear winner. */
+  fast_path: "majority" | "supermajority";
+  /** Fewest participants of a round. */
+  minimum: number;
+  /** Lowest threshold τ, in units of 1e-9. */
+  tau_nano: number;
+  /** Shortest time limit of a phase in which participants act. */
+  timeout_ms: number;
+};
+type DeliberaticOpenParams_DocumentsItem = {
+  /** The name by which quotations refer to it. */
+  name: string;
+  /** SHA-256 of the file's bytes. */
+  sha256: string;
+};
+type DeliberaticOpenParams_Windows = {
+  /** Milliseconds for submitting positions and arguments; 30000 by default. */
+  collect_ms?: number;
+  /** Milliseconds for confirmations; 30000 by default. */
+  confirm_ms?: number;
+  /** Milliseconds for further evidence on the conflict path; 30000 by default. */
+  evidence_ms?: number;
+  /** Milliseconds for human review; 24 hours by default. */
+  review_ms?: number;
+};
+type DeliberaticLearnedData_ResultsItem = {
+  /** The position's id. */
+  position: string;
+  right: boolean;
+};
+type GateLogParams_Policy = {
+  /** Of the record that holds it; absent for a file. */
+  domain?: string;
+  sha256: string;
+  version?: number;
+};
+type GateUseParams_PartsItem = {
+  /** The words name the arguments that are paths, and all other arguments are free. */
+  named?: boolean;
+  /** Clean paths with slashes. Each includes everything below it. */
+  paths?: ReadonlyArray<string>;
+  /** Any further words may follow. */
+  prefix?: boolean;
+  /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+  words?: ReadonlyArray<string>;
+};
+type GateUsedData_PartsItem = {
+  /** The words name the arguments that are paths, and all other arguments are free. */
+  named?: boolean;
+  /** Clean paths with slashes. Each includes everything below it. */
+  paths?: Array<string>;
+  /** Any further words may follow. */
+  prefix?: boolean;
+  /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+  words?: Array<string>;
+};
+type GateLogParams_RowsItem = {
+  /** The coding agent, such as claude-code. */
+  agent?: string;
+  /** Only if the policy asks for them; at most 4 KiB. */
+  arguments?: unknown;
+  call: string;
+  /** The programs of a shell line, without their operands. */
+  program?: string;
+  project?: string;
+  result: "allowed" | "deferred" | "denied" | "approved" | "standing" | "rejected" | "timed-out" | "failed";
+  rule?: string;
+  run?: string;
+  server: string;
+  /** The decision or standing approval that the agent names. Only that one's own item proves it. */
+  subject?: string;
+  /** By the agent's clock. */
+  time_ms: number;
+  tool: string;
+};
+type GateLogResult_Gap = {
+  /** skipped: row numbers are left out. chain: previous is not the last batch's hash. source: the agent has begun another audit file. */
+  cause: "skipped" | "chain" | "source";
+  /** How many rows are left out. */
+  missing?: number;
+};
+type RegistryListItem_Jwk = {
+  crv: "Ed25519";
+  /** RFC 7638 thumbprint */
+  kid?: string;
+  kty: "OKP";
+  x: string;
+};
+type MembershipReadyResult_VotersItem = {
+  addrs?: Array<string>;
+  attest_key: string;
+  node: string;
+  operator: string;
+  pbft_key: string;
+};
+type NodeProofResult_Genesis = {
+  created_at: string;
+  name: string;
+  nonce: string;
+  operators: Array<{
+    id: string;
+    jwk: RegistryListItem_Jwk;
+    name?: string;
+  }> | null;
+  params: {
+    dump_every: number;
+    id_future_ms: number;
+    id_window_ms: number;
+    max_principals_per_operator: number;
+  };
+  restores?: Array<{
+    cluster: string;
+    epoch: number;
+    root: string;
+    seq: number;
+    size: number;
+    state: string;
+  }>;
+  signatures: Record<string, string> | null;
+  succession?: Record<string, {
+    records?: Array<{
+      cluster: string;
+      key: string;
+      signature: string;
+    }>;
+  }>;
+  v: number;
+  voters: Array<MembershipReadyResult_VotersItem> | null;
+};
+type RegistryListItem_Quota = {
+  /** Actions an hour, refused ones included. */
+  actions_per_hour: number;
+  /** Bytes of signed actions an hour. */
+  bytes_per_hour: number;
+  /** Rounds, proposals and Coalitions that have not ended. */
+  open: number;
+};
+type MembershipMembersResult_MembersItem = {
+  addrs?: Array<string>;
+  attest_key: string;
+  node: string;
+  operator: string;
+  pbft_key: string;
+  removal?: string;
+  removed_ms?: number;
+  role: string;
+  since_ms: number;
+  speaks?: number;
+  /** The operator that the node was invited for, until that one confirms it; operator is then the inviter. */
+  unconfirmed_for?: string;
+};
+type MembershipOperatorsResult_KeysItem = {
+  id: string;
+  /** x of its primary key. */
+  key: string;
+  /** x of its spare key. */
+  spare?: string;
+};
+type MembershipOperatorsResult_PowersItem = {
+  /** It owns a quorum, and needs nobody's approval. */
+  alone: boolean;
+  /** Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals. */
+  invited?: number;
+  operator: string;
+  /** It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too. */
+  tolerated: boolean;
+  /** Of its voters, those whose keys it has not signed. Their inviters may run them. */
+  unconfirmed?: number;
+  /** No change is approved without it. */
+  veto: boolean;
+  voters: number;
+};
+type MembershipReadyResult_UnconfirmedItem = {
+  /** The operator that the node counts for when the question is who can lie. */
+  invited_by: string;
+  node: string;
+  /** The operator that the invitation names. As a voter, the node adds to the weight of its approvals. */
+  operator: string;
+};
+type MembershipPreviewResult_After = {
+  f: number;
+  /** Operators needed to ratify a constitution or change an operator's quota; there each has one vote. */
+  majority: number;
+  n: number;
+  /** Ascending by operator. */
+  powers: Array<MembershipOperatorsResult_PowersItem> | null;
+  quorum: number;
+  /** The unconfirmed voters. In a preview, one that has yet to join has no node. */
+  unconfirmed?: Array<MembershipReadyResult_UnconfirmedItem>;
+};
+type RegistryDefectsResult_DefectsItem = {
+  claim: string;
+  /** Members with a pin that none of their keys has. */
+  dead?: Array<string>;
+  /** The pattern of the record. */
+  domain: string;
+  /** Too few are left to agree to a change of the record. */
+  frozen?: boolean;
+  /** With frozen: only holders are lacking, so new grants may help. */
+  grantable?: boolean;
+  /** Unless unmet is set: those with a grant here whose requests cannot be approved. */
+  requesters?: Array<string>;
+  /** The claim is too large: its check ended within this record, and left out the later ones. */
+  unchecked?: boolean;
+  /** Why no request can be approved. */
+  unmet?: string;
+};
+type RegistryDomainResult_Record_Rule_GroupsItem = {
+  /** Instead of members: all who have authority in this domain, which must lie within the claim. */
+  holders?: string;
+  /** The principals, each with the origin that their signing key must have, or their passkey. */
+  members?: Record<string, string>;
+  need: number;
+};
+type NodeCheckPolicyParams_Record_Rule = {
+  /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
+  emergency?: Record<string, string>;
+  /** Every group must give its approvals. An approver counts only in the first group that has them. */
+  groups: ReadonlyArray<RegistryDomainResult_Record_Rule_GroupsItem>;
+  /** How many different operators the approvers must belong to. */
+  operators?: number;
+  /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
+  owner?: "never" | "only";
+  /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
+  passkey?: boolean;
+  /** Every yes must give a reason. */
+  reason?: boolean;
+  /** Permits standing approvals. */
+  standing?: boolean;
+  /** A no from anybody who has a seat rejects the request at once. */
+  veto?: boolean;
+};
+type NodeCheckPolicyParams_Record = {
+  /** Replaces the operators' ACP settings here. */
+  acp?: {
+    /** The highest classification that each principal may read; 0 by default. */
+    clearances?: Record<string, number>;
+    /** Id of a policy that escalates every proposal to a human. */
+    escalate?: string;
+    /** Milliseconds after expires_at during which responses are still accepted. */
+    grace_ms?: number;
+    /** When hypotheses resolve: on submission (auto) or after one response (respond). */
+    hypotheses?: "auto" | "respond";
+    /** Names of the classification levels, starting at level 0. */
+    levels?: ReadonlyArray<string>;
+    /** If set, only these humans may resolve escalations. */
+    responsible?: ReadonlyArray<string>;
+  };
+  /** Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too. */
+  change?: NodeCheckPolicyParams_Record_Rule;
+  /** A domain, or a domain and everything below it (acme.*). It must lie within a claim. */
+  domain: string;
+  /** The operators whose principals count where this record applies. A new owner must agree too. */
+  owners: ReadonlyArray<string>;
+  /** A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes. */
+  policy?: string;
+  /** Who may read the decisions under the rule; by default everybody. */
+  readers?: "members" | "everybody";
+  /** Who must approve a decision here. Without a rule, the owners' grants decide. */
+  rule?: NodeCheckPolicyParams_Record_Rule;
+};
+type NodeGuiltResult_Item_Logs_Larger = {
+  head: {
+    root: unknown;
+    size: number;
+  };
+  kind: number;
+  signature: unknown;
+  state: unknown;
+  view: {
+    epoch: number;
+    generation: number;
+  };
+  voter: number;
+};
+type NodeGuiltResult_Item_Proof_A = {
+  digest: unknown;
+  key: unknown;
+  phase: unknown;
+  prepared?: number;
+  proof?: string;
+  view: number;
+};
+type NodeGuiltResult_Item_Proof_ProofA = {
+  hashes: Array<unknown> | null;
+  signature: unknown;
+  signer: number;
+};
+type NodeStatusResult_ProblemsItem = {
+  code: string;
+  fix: string;
+  message: string;
+  node?: string;
+  unready: boolean;
+};
+type NodeProofResult_Leaf = {
+  hash: unknown;
+  index: number;
+  keys?: Array<{
+    index: number;
+    path: Array<unknown> | null;
+    text: unknown;
+  }>;
+  note: string;
+  path: Array<unknown> | null;
+  text?: unknown;
+};
+type RegistryDomainResult_Record_Rule = {
+  /** Who may end a round alone in an emergency, each with the origin of their key, or their passkey. */
+  emergency?: Record<string, string>;
+  /** Every group must give its approvals. An approver counts only in the first group that has them. */
+  groups: Array<RegistryDomainResult_Record_Rule_GroupsItem> | null;
+  /** How many different operators the approvers must belong to. */
+  operators?: number;
+  /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
+  owner?: "never" | "only";
+  /** Every yes needs a passkey. members and emergency then pin passkeys instead of origins. */
+  passkey?: boolean;
+  /** Every yes must give a reason. */
+  reason?: boolean;
+  /** Permits standing approvals. */
+  standing?: boolean;
+  /** A no from anybody who has a seat rejects the request at once. */
+  veto?: boolean;
+};
+type RegistryDomainResult_Record = {
+  /** Replaces the operators' ACP settings here. */
+  acp?: {
+    /** The highest classification that each principal may read; 0 by default. */
+    clearances?: Record<string, number>;
+    /** Id of a policy that escalates every proposal to a human. */
+    escalate?: string;
+    /** Milliseconds after expires_at during which responses are still accepted. */
+    grace_ms?: number;
+    /** When hypotheses resolve: on submission (auto) or after one response (respond). */
+    hypotheses?: "auto" | "respond";
+    /** Names of the classification levels, starting at level 0. */
+    levels?: Array<string>;
+    /** If set, only these humans may resolve escalations. */
+    responsible?: Array<string>;
+  };
+  /** Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too. */
+  change?: RegistryDomainResult_Record_Rule;
+  /** A domain, or a domain and everything below it (acme.*). It must lie within a claim. */
+  domain: string;
+  /** The operators whose principals count where this record applies. A new owner must agree too. */
+  owners: Array<string> | null;
+  /** A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes. */
+  policy?: string;
+  /** Who may read the decisions under the rule; by default everybody. */
+  readers?: "members" | "everybody";
+  /** Who must approve a decision here. Without a rule, the owners' grants decide. */
+  rule?: RegistryDomainResult_Record_Rule;
+};
+type RegistryWantedResult_QuotasItem = {
+  /** Operators that have requested this quota. */
+  approvals: Array<string> | null;
+  needed: number;
+  principal: string;
+  /** Absent if the default quota is requested. */
+  quota?: RegistryListItem_Quota;
+};
+type WebhookListItem_Push = {
+  /** Its authentication secret. */
+  auth: string;
+  /** The subscription's public key. */
+  p256dh: string;
+  /** The private P-256 key whose public key the subscription names. */
+  vapid: string;
+};
+type DeliberaticCheckedData_Outcome = {
+  clear: boolean;
+  gap_nano: number | null;
+  outcome_hash: string;
+  tau_nano: number;
+  winner: string;
 };
 /** The data of the machines' events, by the event's type. */
 export interface EventData {

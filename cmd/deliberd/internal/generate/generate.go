@@ -59,7 +59,7 @@ func Files(repository fs.FS, program Program) ([]File, error) {
 		page("a2a.md", func(string) (string, error) { return messageTable() }),
 		{"sdk/python/src/deliberd/types.py", func(string) (string, error) { return pythonTypes(calls, events) }},
 		{"sdk/python/src/deliberd/_methods.py", func(string) (string, error) { return pythonMethods(calls), nil }},
-		{"sdk/typescript/src/types.ts", func(string) (string, error) { return typescriptTypes(calls, events), nil }},
+		{"sdk/typescript/src/types.ts", func(string) (string, error) { return typescriptTypes(calls, events) }},
 		{"sdk/typescript/src/methods.ts", func(string) (string, error) { return typescriptMethods(calls), nil }},
 		{"web/src/catalog/components.json", func(string) (string, error) { return componentTable() }},
 		{"web/src/proof/shapes.json", func(string) (string, error) { return proofShapes() }},

@@ -3,7 +3,6 @@ package generate
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -48,31 +47,34 @@ var (
 		for from global if import in is lambda nonlocal not or pass raise return try while with yield`)
 )
 
-// pythonModule writes a TypedDict for each object, named by its path.
-type pythonModule struct {
-	text    strings.Builder
-	defined map[string]bool
-	err     error
-}
+// pythonModule has a TypedDict for each distinct object. Every path of an object is a name for it.
+type pythonModule struct{ objects objects }
 
 func pythonTypes(calls []call, events []event) (string, error) {
-	m := &pythonModule{defined: map[string]bool{}}
-	m.text.WriteString(pythonTypesHead)
+	var m pythonModule
+	var results strings.Builder
 	for _, c := range calls {
 		m.define(c.params, c.paramsType(), true)
-		name := c.resultType()
-		if !slices.Equal(c.result.types, []string{"object"}) {
-			name += "_" // the plain name is the alias's
-		}
-		if result := m.typeOf(c.result, name, false); result != c.resultType() {
-			fmt.Fprintf(&m.text, "%s: TypeAlias = %s\n", c.resultType(), result)
+		if result := m.typeOf(c.result, c.resultPath(), false); !m.objects.paths[c.resultType()] {
+			fmt.Fprintf(&results, "%s: TypeAlias = %s\n", c.resultType(), result)
 		}
 	}
 	for _, e := range events {
 		m.define(e.data, e.dataType(), false)
 	}
 	m.define(answerFields(calls), "_AnswerFields", true)
-	return m.text.String(), m.err
+
+	var out strings.Builder
+	for _, o := range m.objects.all {
+		name := o.name()
+		fmt.Fprintf(&out, "%s = TypedDict(%q, {\n%s})\n", name, name, o.fields)
+		for _, alias := range o.names {
+			if alias != name {
+				fmt.Fprintf(&out, "%s: TypeAlias = %s\n", alias, name)
+			}
+		}
+	}
+	return pythonTypesHead + m.objects.resolve(out.String()+results.String(), (*object).name), m.objects.err
 }
 
 // answerFields has every field that an answer to a request of the inbox can have. Their values have no
@@ -112,8 +114,7 @@ func (m *pythonModule) typeOf(s *schema, name string, input bool) string {
 		case kind == "object" && !s.record:
 			parts = append(parts, dict+"[str, "+m.typeOf(s.values, name+"Value", input)+"]")
 		case kind == "object":
-			m.define(s, name, input)
-			parts = append(parts, name)
+			parts = append(parts, m.define(s, name, input))
 		default:
 			parts = append(parts, pythonScalars[kind])
 		}
@@ -121,7 +122,8 @@ func (m *pythonModule) typeOf(s *schema, name string, input bool) string {
 	return cmp.Or(strings.Join(parts, " | "), "Any")
 }
 
-func (m *pythonModule) define(s *schema, name string, input bool) {
+// define returns a reference to the object.
+func (m *pythonModule) define(s *schema, name string, input bool) string {
 	var lines strings.Builder
 	for _, f := range s.fields {
 		kind := m.typeOf(f.schema, name+"_"+pascal(f.name), input)
@@ -134,11 +136,7 @@ func (m *pythonModule) define(s *schema, name string, input bool) {
 		}
 		lines.WriteString("\n")
 	}
-	if m.defined[name] {
-		m.err = errors.Join(m.err, fmt.Errorf("two types are named %s; rename one of their methods or fields", name))
-	}
-	m.defined[name] = true
-	fmt.Fprintf(&m.text, "%s = TypedDict(%q, {\n%s})\n", name, name, &lines)
+	return m.objects.add(name, lines.String())
 }
 
 // pythonLiteral uses single quotes for a string that needs no escape. Other JSON strings and numbers are valid Python.

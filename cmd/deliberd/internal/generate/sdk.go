@@ -28,6 +28,14 @@ func (c call) resultType() string {
 	return pascal(c.name) + "Result"
 }
 
+// resultPath begins the paths of the objects in the result. Only a result that is an object shares its name with one.
+func (c call) resultPath() string {
+	if slices.Equal(c.result.types, []string{"object"}) {
+		return c.resultType()
+	}
+	return c.resultType() + "_"
+}
+
 // request is the name of the session's method that makes the call, and its arguments before the parameters.
 func (c call) request() string {
 	switch {
@@ -53,9 +61,6 @@ func sdkCalls(methods []method) ([]call, error) {
 func sdkCall(m method) (call, error) {
 	c := call{name: m.Name, summary: m.Summary, action: m.isAction(), result: m.Result.Schema}
 	c.group, c.verb, _ = strings.Cut(m.Name, ".")
-	if m.Deprecated {
-		c.summary = "Deprecated. " + c.summary
-	}
 	c.params = &schema{types: []string{"object"}, record: true}
 	for _, p := range m.Params {
 		c.params.fields = append(c.params.fields, field{p.Name, p.Required, p.Schema})

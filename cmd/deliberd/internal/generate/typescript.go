@@ -17,37 +17,82 @@ export class Methods {
   constructor(protected readonly session: Session) {}
 `
 
-var (
-	identifier = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
-	asJSDoc    = strings.NewReplacer("*/", "* /", "Deprecated. ", "@deprecated ").Replace
-)
+var identifier = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
-func typescriptTypes(calls []call, events []event) string {
-	var out strings.Builder
-	fmt.Fprintf(&out, "// The parameters and results of the API's methods, and the data of events. %s\n\n", notice)
-	for _, c := range calls {
-		fmt.Fprintf(&out, "export type %s = %s;\n", c.paramsType(), typescriptType(c.params, true, ""))
-		fmt.Fprintf(&out, "export type %s = %s;\n", c.resultType(), typescriptType(c.result, false, ""))
-	}
-	return out.String() + typescriptEvents(events)
+// typescriptModule writes an object inline if it is used once. Any other has one definition, which is exported only
+// if it is the type of a method or an event.
+type typescriptModule struct {
+	objects objects
+	exports []typescriptExport
 }
 
-func typescriptEvents(events []event) string {
-	var out, byType strings.Builder
+type typescriptExport struct{ name, definition string }
+
+func typescriptTypes(calls []call, events []event) (string, error) {
+	var m typescriptModule
+	for _, c := range calls {
+		m.export(c.paramsType(), m.typeOf(c.params, c.paramsType(), true))
+		m.export(c.resultType(), m.typeOf(c.result, c.resultPath(), false))
+	}
 	for _, e := range events {
-		fmt.Fprintf(&out, "export type %s = %s;\n", e.dataType(), typescriptType(e.data, false, ""))
+		m.export(e.dataType(), m.typeOf(e.data, e.dataType(), false))
+	}
+	const head = "// The parameters and results of the API's methods, and the data of events. " + notice + "\n\n"
+	return head + m.definitions() + typescriptEventData(events), m.objects.err
+}
+
+func (m *typescriptModule) export(name, definition string) {
+	m.exports = append(m.exports, typescriptExport{name, definition})
+}
+
+func (m *typescriptModule) definitions() string {
+	var roots, out strings.Builder
+	for _, e := range m.exports {
+		roots.WriteString(e.definition)
+	}
+	references := m.objects.references(roots.String())
+	var use func(*object) string
+	literal := func(o *object) string {
+		return "{" + strings.ReplaceAll(m.objects.resolve(o.fields, use), "\n", "\n  ") + "\n}"
+	}
+	use = func(o *object) string {
+		if references[o] == 1 {
+			return literal(o)
+		}
+		return o.name()
+	}
+	defined := map[*object]bool{}
+	for _, e := range m.exports {
+		fmt.Fprintf(&out, "export type %s = %s;\n", e.name, m.objects.resolve(e.definition, func(o *object) string {
+			if o.name() != e.name {
+				return use(o)
+			}
+			defined[o] = true
+			return literal(o)
+		}))
+	}
+	for _, o := range m.objects.all {
+		if references[o] > 1 && !defined[o] {
+			fmt.Fprintf(&out, "type %s = %s;\n", o.name(), literal(o))
+		}
+	}
+	return out.String()
+}
+
+func typescriptEventData(events []event) string {
+	var byType strings.Builder
+	for _, e := range events {
 		fmt.Fprintf(&byType, "  %q: %s;\n", e.name, e.dataType())
 	}
 	for _, machine := range untypedMachines() {
 		fmt.Fprintf(&byType, "  [type: `%s.${string}`]: unknown;\n", machine)
 	}
-	fmt.Fprintf(&out, "/** The data of the machines' events, by the event's type. */\n")
-	fmt.Fprintf(&out, "export interface EventData {\n%s}\n", &byType)
-	return out.String()
+	const comment = "/** The data of the machines' events, by the event's type. */\n"
+	return comment + "export interface EventData {\n" + byType.String() + "}\n"
 }
 
-// typescriptType writes a schema inline. An input may be a read-only array, or any object.
-func typescriptType(s *schema, input bool, indent string) string {
+// typeOf defines the objects within a schema, and returns its type. An input may be a read-only array, or any object.
+func (m *typescriptModule) typeOf(s *schema, path string, input bool) string {
 	var parts []string
 	if len(s.literals) > 0 {
 		for _, literal := range s.literals {
@@ -58,11 +103,13 @@ func typescriptType(s *schema, input bool, indent string) string {
 	for _, kind := range s.types {
 		switch {
 		case kind == "array" && input:
-			kind = "ReadonlyArray<" + typescriptType(s.items, input, indent) + ">"
+			kind = "ReadonlyArray<" + m.typeOf(s.items, path+"Item", input) + ">"
 		case kind == "array":
-			kind = "Array<" + typescriptType(s.items, input, indent) + ">"
+			kind = "Array<" + m.typeOf(s.items, path+"Item", input) + ">"
+		case kind == "object" && len(s.fields) == 0:
+			kind = m.mapOf(s, path, input)
 		case kind == "object":
-			kind = typescriptObject(s, input, indent)
+			kind = m.define(s, path, input)
 		case kind == "integer":
 			kind = "number"
 		}
@@ -71,12 +118,9 @@ func typescriptType(s *schema, input bool, indent string) string {
 	return cmp.Or(strings.Join(parts, " | "), "unknown")
 }
 
-func typescriptObject(s *schema, input bool, indent string) string {
-	if len(s.fields) == 0 {
-		return typescriptMap(s, input, indent)
-	}
-	var out strings.Builder
-	inner := indent + "  "
+// define returns a reference to the object. Each line of its fields follows a line break, and is not yet indented.
+func (m *typescriptModule) define(s *schema, path string, input bool) string {
+	var fields strings.Builder
 	for _, f := range s.fields {
 		name := f.name
 		if !identifier.MatchString(name) {
@@ -85,17 +129,17 @@ func typescriptObject(s *schema, input bool, indent string) string {
 		if !f.required {
 			name += "?"
 		}
-		out.WriteString(typescriptComment(f.schema.description, inner))
-		fmt.Fprintf(&out, "%s%s: %s;\n", inner, name, typescriptType(f.schema, input, inner))
+		kind := m.typeOf(f.schema, path+"_"+pascal(f.name), input)
+		fmt.Fprintf(&fields, "\n%s%s: %s;", typescriptComment(f.schema.description, ""), name, kind)
 	}
-	return "{\n" + out.String() + indent + "}"
+	return m.objects.add(path, fields.String())
 }
 
-func typescriptMap(s *schema, input bool, indent string) string {
+func (m *typescriptModule) mapOf(s *schema, path string, input bool) string {
 	if s.record || s.closed {
 		return "Record<string, never>"
 	}
-	values := typescriptType(s.values, input, indent)
+	values := m.typeOf(s.values, path+"Value", input)
 	if input && values == "unknown" {
 		return "object"
 	}
@@ -106,7 +150,7 @@ func typescriptComment(text, indent string) string {
 	if text == "" {
 		return ""
 	}
-	return indent + "/** " + asJSDoc(text) + " */\n"
+	return indent + "/** " + strings.ReplaceAll(text, "*/", "* /") + " */\n"
 }
 
 func typescriptMethods(calls []call) string {

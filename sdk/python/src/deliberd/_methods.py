@@ -145,48 +145,6 @@ class ClockMethods(Group):
         return finish(self._session.act("clock.report", params))
 
 
-class ClusterMethods(Group):
-    def approve(self, /, **params: Unpack[t.ClusterApproveParams]) -> Answer[t.ClusterApproveResult]:
-        """Deprecated. Use membership.approve."""
-        return finish(self._session.act("cluster.approve", params))
-
-    def changes(self, /, **params: Unpack[t.ClusterChangesParams]) -> t.ClusterChangesResult:
-        """Deprecated. Use membership.changes."""
-        return finish(self._session.query("cluster.changes", params))
-
-    def genesis(self, /, **params: Unpack[t.ClusterGenesisParams]) -> t.ClusterGenesisResult:
-        """Deprecated. Use membership.genesis."""
-        return finish(self._session.query("cluster.genesis", params))
-
-    def guilt(self, /, **params: Unpack[t.ClusterGuiltParams]) -> t.ClusterGuiltResult:
-        """Deprecated. Use node.guilt."""
-        return finish(self._session.query("cluster.guilt", params))
-
-    def invitations(self, /, **params: Unpack[t.ClusterInvitationsParams]) -> t.ClusterInvitationsResult:
-        """Deprecated. Use membership.invitations."""
-        return finish(self._session.query("cluster.invitations", params))
-
-    def invite(self, /, **params: Unpack[t.ClusterInviteParams]) -> Answer[t.ClusterInviteResult]:
-        """Deprecated. Use membership.invite."""
-        return finish(self._session.act("cluster.invite", params))
-
-    def members(self, /, **params: Unpack[t.ClusterMembersParams]) -> t.ClusterMembersResult:
-        """Deprecated. Use membership.members."""
-        return finish(self._session.query("cluster.members", params))
-
-    def peers(self, /, **params: Unpack[t.ClusterPeersParams]) -> t.ClusterPeersResult:
-        """Deprecated. Use node.peers."""
-        return finish(self._session.query("cluster.peers", params))
-
-    def remove(self, /, **params: Unpack[t.ClusterRemoveParams]) -> Answer[t.ClusterRemoveResult]:
-        """Deprecated. Use membership.remove."""
-        return finish(self._session.act("cluster.remove", params))
-
-    def status(self, /, **params: Unpack[t.ClusterStatusParams]) -> t.ClusterStatusResult:
-        """Deprecated. Use node.status."""
-        return finish(self._session.query("cluster.status", params))
-
-
 class CoalitionMethods(Group):
     def admit(self, /, **params: Unpack[t.CoalitionAdmitParams]) -> Answer[t.CoalitionAdmitResult]:
         """Open a Coalition that you created to a short code or to join requests (knocks)."""
@@ -883,10 +841,6 @@ class Methods:
         return ClockMethods(self._blocking)
 
     @property
-    def cluster(self) -> ClusterMethods:
-        return ClusterMethods(self._blocking)
-
-    @property
     def coalition(self) -> CoalitionMethods:
         return CoalitionMethods(self._blocking)
 
@@ -1051,48 +1005,6 @@ class AsyncClockMethods(Group):
     async def report(self, /, **params: Unpack[t.ClockReportParams]) -> Answer[t.ClockReportResult]:
         """Report that cluster time is ahead of this voter's clock."""
         return await self._session.act("clock.report", params)
-
-
-class AsyncClusterMethods(Group):
-    async def approve(self, /, **params: Unpack[t.ClusterApproveParams]) -> Answer[t.ClusterApproveResult]:
-        """Deprecated. Use membership.approve."""
-        return await self._session.act("cluster.approve", params)
-
-    async def changes(self, /, **params: Unpack[t.ClusterChangesParams]) -> t.ClusterChangesResult:
-        """Deprecated. Use membership.changes."""
-        return await self._session.query("cluster.changes", params)
-
-    async def genesis(self, /, **params: Unpack[t.ClusterGenesisParams]) -> t.ClusterGenesisResult:
-        """Deprecated. Use membership.genesis."""
-        return await self._session.query("cluster.genesis", params)
-
-    async def guilt(self, /, **params: Unpack[t.ClusterGuiltParams]) -> t.ClusterGuiltResult:
-        """Deprecated. Use node.guilt."""
-        return await self._session.query("cluster.guilt", params)
-
-    async def invitations(self, /, **params: Unpack[t.ClusterInvitationsParams]) -> t.ClusterInvitationsResult:
-        """Deprecated. Use membership.invitations."""
-        return await self._session.query("cluster.invitations", params)
-
-    async def invite(self, /, **params: Unpack[t.ClusterInviteParams]) -> Answer[t.ClusterInviteResult]:
-        """Deprecated. Use membership.invite."""
-        return await self._session.act("cluster.invite", params)
-
-    async def members(self, /, **params: Unpack[t.ClusterMembersParams]) -> t.ClusterMembersResult:
-        """Deprecated. Use membership.members."""
-        return await self._session.query("cluster.members", params)
-
-    async def peers(self, /, **params: Unpack[t.ClusterPeersParams]) -> t.ClusterPeersResult:
-        """Deprecated. Use node.peers."""
-        return await self._session.query("cluster.peers", params)
-
-    async def remove(self, /, **params: Unpack[t.ClusterRemoveParams]) -> Answer[t.ClusterRemoveResult]:
-        """Deprecated. Use membership.remove."""
-        return await self._session.act("cluster.remove", params)
-
-    async def status(self, /, **params: Unpack[t.ClusterStatusParams]) -> t.ClusterStatusResult:
-        """Deprecated. Use node.status."""
-        return await self._session.query("cluster.status", params)
 
 
 class AsyncCoalitionMethods(Group):
@@ -1789,10 +1701,6 @@ class AsyncMethods:
     @property
     def clock(self) -> AsyncClockMethods:
         return AsyncClockMethods(self._concurrent)
-
-    @property
-    def cluster(self) -> AsyncClusterMethods:
-        return AsyncClusterMethods(self._concurrent)
 
     @property
     def coalition(self) -> AsyncCoalitionMethods:

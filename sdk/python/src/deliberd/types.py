@@ -5,57 +5,50 @@ from typing import Any, Literal, TypeAlias
 
 from ._typing import NotRequired, TypedDict
 
-AcpConfigureParams_ClearancesItem = TypedDict("AcpConfigureParams_ClearancesItem", {
+AcpConfiguredData_ClearancesItem = TypedDict("AcpConfiguredData_ClearancesItem", {
     "kind": NotRequired[Literal['agent', 'human', 'operator']],
     "level": NotRequired[int],  # Clearance level. Omit it to remove the setting.
     "principal": NotRequired[str],
 })
-AcpConfigureParams_EscalateItem = TypedDict("AcpConfigureParams_EscalateItem", {
+AcpConfigureParams_ClearancesItem: TypeAlias = AcpConfiguredData_ClearancesItem
+AcpConfigureResult_ClearancesItem: TypeAlias = AcpConfiguredData_ClearancesItem
+AcpConfigureResult_SharedClearancesItem: TypeAlias = AcpConfiguredData_ClearancesItem
+AcpConfiguredData_SharedClearancesItem: TypeAlias = AcpConfiguredData_ClearancesItem
+AcpConfiguredData_EscalateItem = TypedDict("AcpConfiguredData_EscalateItem", {
     "domain": str,  # A domain, a domain and everything below it (risk.*), or everything (*).
     "policy": str,  # Id of the policy, kept with the escalation.
 })
+AcpConfigureParams_EscalateItem: TypeAlias = AcpConfiguredData_EscalateItem
+AcpConfigureResult_EscalateItem: TypeAlias = AcpConfiguredData_EscalateItem
 AcpConfigureParams_ResponsibleItem = TypedDict("AcpConfigureParams_ResponsibleItem", {
     "domain": str,
     "humans": NotRequired[Sequence[str]],  # If set, only these humans are asked and may resolve the escalation.
     "name": str,
 })
 AcpConfigureParams = TypedDict("AcpConfigureParams", {
-    "clearances": NotRequired[Sequence[AcpConfigureParams_ClearancesItem]],  # Clearance levels to set. Those not listed are unchanged.
-    "escalate": NotRequired[Sequence[AcpConfigureParams_EscalateItem]],  # Rules that escalate proposals to a human on submission. Replaces all existing rules.
+    "clearances": NotRequired[Sequence[AcpConfiguredData_ClearancesItem]],  # Clearance levels to set. Those not listed are unchanged.
+    "escalate": NotRequired[Sequence[AcpConfiguredData_EscalateItem]],  # Rules that escalate proposals to a human on submission. Replaces all existing rules.
     "grace_ms": NotRequired[int],  # Milliseconds after expires_at during which responses are still accepted. Applies to new proposals.
     "hypotheses": NotRequired[Literal['auto', 'respond']],  # When hypotheses resolve: on submission (auto) or after one response (respond).
     "levels": NotRequired[Sequence[str]],  # Names of the classification levels, starting at level 0. Replaces all existing names.
     "responsible": NotRequired[Sequence[AcpConfigureParams_ResponsibleItem]],  # Parties that resolve escalations; the first that matches the domain applies. Replaces all existing parties.
 })
-AcpConfigureResult_ClearancesItem = TypedDict("AcpConfigureResult_ClearancesItem", {
-    "kind": NotRequired[Literal['agent', 'human', 'operator']],
-    "level": NotRequired[int],  # Clearance level. Omit it to remove the setting.
-    "principal": NotRequired[str],
-})
-AcpConfigureResult_EscalateItem = TypedDict("AcpConfigureResult_EscalateItem", {
-    "domain": str,  # A domain, a domain and everything below it (risk.*), or everything (*).
-    "policy": str,  # Id of the policy, kept with the escalation.
-})
-AcpConfigureResult_ResponsibleItem = TypedDict("AcpConfigureResult_ResponsibleItem", {
+AcpConfiguredData_ResponsibleItem = TypedDict("AcpConfiguredData_ResponsibleItem", {
     "domain": str,
     "humans": NotRequired[list[str]],  # If set, only these humans are asked and may resolve the escalation.
     "name": str,
 })
-AcpConfigureResult_SharedClearancesItem = TypedDict("AcpConfigureResult_SharedClearancesItem", {
-    "kind": NotRequired[Literal['agent', 'human', 'operator']],
-    "level": NotRequired[int],  # Clearance level. Omit it to remove the setting.
-    "principal": NotRequired[str],
-})
+AcpConfigureResult_ResponsibleItem: TypeAlias = AcpConfiguredData_ResponsibleItem
 AcpConfigureResult = TypedDict("AcpConfigureResult", {
-    "clearances": list[AcpConfigureResult_ClearancesItem] | None,
-    "escalate": list[AcpConfigureResult_EscalateItem] | None,
+    "clearances": list[AcpConfiguredData_ClearancesItem] | None,
+    "escalate": list[AcpConfiguredData_EscalateItem] | None,
     "grace_ms": NotRequired[int],
     "hypotheses": str,
     "levels": list[str] | None,
     "operator": NotRequired[str],  # In a cluster with several operators: the one whose principals' proposals have these settings.
     "own": NotRequired[list[str]],  # The fields that this operator has set. The others come from the shared settings.
-    "responsible": NotRequired[list[AcpConfigureResult_ResponsibleItem]],
-    "shared_clearances": NotRequired[list[AcpConfigureResult_SharedClearancesItem]],  # Clearances from the shared settings that this operator has not replaced. They admit no other operator's principal to a tool call.
+    "responsible": NotRequired[list[AcpConfiguredData_ResponsibleItem]],
+    "shared_clearances": NotRequired[list[AcpConfiguredData_ClearancesItem]],  # Clearances from the shared settings that this operator has not replaced. They admit no other operator's principal to a tool call.
     "writes_shared": NotRequired[bool],  # This operator owns a quorum of the voters, so it changes the shared settings too.
 })
 AcpEscalateParams = TypedDict("AcpEscalateParams", {
@@ -64,7 +57,7 @@ AcpEscalateParams = TypedDict("AcpEscalateParams", {
     "proposal_id": str,
     "responsible": NotRequired[str],  # Human or team that should resolve the proposal.
 })
-AcpEscalateResult_Decision_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpEscalateResult_Decision_Approval_ApproversItem_Passkey_Jwk", {
+RegistryPasskeyParams_Jwk = TypedDict("RegistryPasskeyParams_Jwk", {
     "crv": Literal['P-256', 'Ed25519', ''],
     "e": NotRequired[str],
     "kty": Literal['EC', 'OKP', 'RSA'],
@@ -72,67 +65,361 @@ AcpEscalateResult_Decision_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpEs
     "x": str,
     "y": str,
 })
-AcpEscalateResult_Decision_Approval_ApproversItem_Passkey = TypedDict("AcpEscalateResult_Decision_Approval_ApproversItem_Passkey", {
-    "jwk": AcpEscalateResult_Decision_Approval_ApproversItem_Passkey_Jwk,
+AcpEscalateResult_Decision_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpEscalateResult_Decision_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpGetResult_DecisionsItem_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpListItem_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpListItem_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpResolveResult_Decision_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpResolveResult_Decision_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpRespondResult_Decision_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpRespondResult_Decision_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpSubmitResult_Decision_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpSubmitResult_Decision_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraDelegateResult_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraDelegateResult_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraEvaluateResult_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraEvaluateResult_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraGetResult_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraGetResult_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraListItem_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraListItem_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraProposeResult_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraProposeResult_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraRevokeResult_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraRevokeResult_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraVetoResult_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraVetoResult_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraVoteResult_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraVoteResult_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticGetResult_State_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticGetResult_State_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticGetResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+RegistryPasskeyResult_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+RegistryPasskeysResult_PasskeysItem_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpDecidedData_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpDecidedData_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraResolvedData_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AgoraResolvedData_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticDecidedData_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+DeliberaticDecidedData_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+GateUsedData_Approval_ApproversItem_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+GateUsedData_Approval_Emergency_Passkey_Jwk: TypeAlias = RegistryPasskeyParams_Jwk
+AcpListItem_Approval_Emergency_Passkey = TypedDict("AcpListItem_Approval_Emergency_Passkey", {
+    "jwk": RegistryPasskeyParams_Jwk,
     "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
-AcpEscalateResult_Decision_Approval_ApproversItem = TypedDict("AcpEscalateResult_Decision_Approval_ApproversItem", {
+AcpEscalateResult_Decision_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpEscalateResult_Decision_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpGetResult_DecisionsItem_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpListItem_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpResolveResult_Decision_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpResolveResult_Decision_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpRespondResult_Decision_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpRespondResult_Decision_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpSubmitResult_Decision_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpSubmitResult_Decision_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraDelegateResult_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraDelegateResult_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraEvaluateResult_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraEvaluateResult_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraGetResult_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraGetResult_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraListItem_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraListItem_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraProposeResult_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraProposeResult_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraRevokeResult_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraRevokeResult_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraVetoResult_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraVetoResult_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraVoteResult_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraVoteResult_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticGetResult_State_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticGetResult_State_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticGetResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpDecidedData_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpDecidedData_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraResolvedData_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AgoraResolvedData_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticDecidedData_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+DeliberaticDecidedData_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+GateUsedData_Approval_ApproversItem_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+GateUsedData_Approval_Emergency_Passkey: TypeAlias = AcpListItem_Approval_Emergency_Passkey
+AcpListItem_Approval_Emergency = TypedDict("AcpListItem_Approval_Emergency", {
     "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
     "id": str,
     "installed_by": NotRequired[str],  # The operator that installed the origin.
     "kid": str,  # The key that signed the answer.
     "operator": str,
     "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpEscalateResult_Decision_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
+    "passkey": NotRequired[AcpListItem_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
-AcpEscalateResult_Decision_Approval_Emergency_Passkey_Jwk = TypedDict("AcpEscalateResult_Decision_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpEscalateResult_Decision_Approval_Emergency_Passkey = TypedDict("AcpEscalateResult_Decision_Approval_Emergency_Passkey", {
-    "jwk": AcpEscalateResult_Decision_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpEscalateResult_Decision_Approval_Emergency = TypedDict("AcpEscalateResult_Decision_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpEscalateResult_Decision_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpEscalateResult_Decision_Approval_Rule = TypedDict("AcpEscalateResult_Decision_Approval_Rule", {
+AcpEscalateResult_Decision_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AcpEscalateResult_Decision_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AcpGetResult_DecisionsItem_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AcpGetResult_DecisionsItem_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AcpListItem_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AcpResolveResult_Decision_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AcpResolveResult_Decision_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AcpRespondResult_Decision_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AcpRespondResult_Decision_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AcpSubmitResult_Decision_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AcpSubmitResult_Decision_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AgoraDelegateResult_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AgoraDelegateResult_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AgoraEvaluateResult_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AgoraEvaluateResult_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AgoraGetResult_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AgoraGetResult_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AgoraListItem_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AgoraListItem_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AgoraProposeResult_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AgoraProposeResult_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AgoraRevokeResult_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AgoraRevokeResult_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AgoraVetoResult_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AgoraVetoResult_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AgoraVoteResult_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AgoraVoteResult_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticCertifyResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticCertifyResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticChallengeResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticChallengeResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticCheckResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticCheckResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticConfirmResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticConfirmResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticDeclineResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticDeclineResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticDoneResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticDoneResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticEvidenceResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticEvidenceResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticGetResult_State_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticGetResult_State_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticGetResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticGetResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticMeasureResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticMeasureResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticOpenResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticOpenResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticOutcomeResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticOutcomeResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticPositionResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticPositionResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticRelateResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticRelateResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticResolveResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticResolveResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticReviewResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticReviewResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticSupportResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticSupportResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticWithdrawResult_Verdict_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticWithdrawResult_Verdict_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AcpDecidedData_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AcpDecidedData_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AgoraResolvedData_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+AgoraResolvedData_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticDecidedData_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+DeliberaticDecidedData_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+GateUsedData_Approval_ApproversItem: TypeAlias = AcpListItem_Approval_Emergency
+GateUsedData_Approval_Emergency: TypeAlias = AcpListItem_Approval_Emergency
+AcpGetResult_Rule = TypedDict("AcpGetResult_Rule", {
     "domain": str,  # The pattern of the record.
     "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
-AcpEscalateResult_Decision_Approval = TypedDict("AcpEscalateResult_Decision_Approval", {
+AcpEscalateResult_Decision_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AcpGetResult_DecisionsItem_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AcpListItem_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AcpResolveResult_Decision_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AcpRespondResult_Decision_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AcpSubmitResult_Decision_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AgoraAcknowledgeResult_Rule: TypeAlias = AcpGetResult_Rule
+AgoraDelegateResult_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AgoraDelegateResult_Rule: TypeAlias = AcpGetResult_Rule
+AgoraEvaluateResult_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AgoraEvaluateResult_Rule: TypeAlias = AcpGetResult_Rule
+AgoraGetResult_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AgoraGetResult_Rule: TypeAlias = AcpGetResult_Rule
+AgoraListItem_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AgoraListItem_Rule: TypeAlias = AcpGetResult_Rule
+AgoraProposeResult_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AgoraProposeResult_Rule: TypeAlias = AcpGetResult_Rule
+AgoraRevokeResult_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AgoraRevokeResult_Rule: TypeAlias = AcpGetResult_Rule
+AgoraVetoResult_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AgoraVetoResult_Rule: TypeAlias = AcpGetResult_Rule
+AgoraVoteResult_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AgoraVoteResult_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticCertifyResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticChallengeResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticCheckResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticConfirmResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticDeclineResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticDoneResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticEvidenceResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticGetResult_State_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticGetResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticMeasureResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticOpenResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticOutcomeResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticPositionResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticRelateResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticResolveResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticReviewResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticSupportResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticWithdrawResult_Verdict_Approval_Rule: TypeAlias = AcpGetResult_Rule
+GateAllowResult_Rule: TypeAlias = AcpGetResult_Rule
+GateRevokeResult_Rule: TypeAlias = AcpGetResult_Rule
+GateStandingItem_Rule: TypeAlias = AcpGetResult_Rule
+GateUseResult_StandingItem_Rule: TypeAlias = AcpGetResult_Rule
+RegistryDomainResult_Version: TypeAlias = AcpGetResult_Rule
+RegistryDomainsItem_Version: TypeAlias = AcpGetResult_Rule
+RegistrySetDomainResult_Version: TypeAlias = AcpGetResult_Rule
+AcpDecidedData_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AgoraAcknowledgedData_Rule: TypeAlias = AcpGetResult_Rule
+AgoraDelegatedData_Rule: TypeAlias = AcpGetResult_Rule
+AgoraProposedData_Rule: TypeAlias = AcpGetResult_Rule
+AgoraResolvedData_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AgoraResolvedData_Rule: TypeAlias = AcpGetResult_Rule
+AgoraRevokedData_Rule: TypeAlias = AcpGetResult_Rule
+AgoraVetoedData_Rule: TypeAlias = AcpGetResult_Rule
+AgoraVotedData_Rule: TypeAlias = AcpGetResult_Rule
+DeliberaticDecidedData_Approval_Rule: TypeAlias = AcpGetResult_Rule
+GateAllowedData_Rule: TypeAlias = AcpGetResult_Rule
+GateUsedData_Approval_Rule: TypeAlias = AcpGetResult_Rule
+AcpListItem_Approval = TypedDict("AcpListItem_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AcpEscalateResult_Decision_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
+    "approvers": NotRequired[list[AcpListItem_Approval_Emergency]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AcpEscalateResult_Decision_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
+    "emergency": NotRequired[AcpListItem_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
-    "rule": NotRequired[AcpEscalateResult_Decision_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
+    "rule": NotRequired[AcpGetResult_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
-AcpEscalateResult_Decision_Exact = TypedDict("AcpEscalateResult_Decision_Exact", {
+AcpEscalateResult_Decision_Approval: TypeAlias = AcpListItem_Approval
+AcpGetResult_DecisionsItem_Approval: TypeAlias = AcpListItem_Approval
+AcpResolveResult_Decision_Approval: TypeAlias = AcpListItem_Approval
+AcpRespondResult_Decision_Approval: TypeAlias = AcpListItem_Approval
+AcpSubmitResult_Decision_Approval: TypeAlias = AcpListItem_Approval
+AgoraDelegateResult_Approval: TypeAlias = AcpListItem_Approval
+AgoraEvaluateResult_Approval: TypeAlias = AcpListItem_Approval
+AgoraGetResult_Approval: TypeAlias = AcpListItem_Approval
+AgoraListItem_Approval: TypeAlias = AcpListItem_Approval
+AgoraProposeResult_Approval: TypeAlias = AcpListItem_Approval
+AgoraRevokeResult_Approval: TypeAlias = AcpListItem_Approval
+AgoraVetoResult_Approval: TypeAlias = AcpListItem_Approval
+AgoraVoteResult_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticCertifyResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticChallengeResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticCheckResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticConfirmResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticDeclineResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticDoneResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticEvidenceResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticGetResult_State_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticGetResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticMeasureResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticOpenResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticOutcomeResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticPositionResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticRelateResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticResolveResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticReviewResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticSupportResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticWithdrawResult_Verdict_Approval: TypeAlias = AcpListItem_Approval
+AcpDecidedData_Approval: TypeAlias = AcpListItem_Approval
+AgoraResolvedData_Approval: TypeAlias = AcpListItem_Approval
+DeliberaticDecidedData_Approval: TypeAlias = AcpListItem_Approval
+GateUsedData_Approval: TypeAlias = AcpListItem_Approval
+AcpDecidedData_Exact = TypedDict("AcpDecidedData_Exact", {
     "votes_against": str,
     "votes_for": str,
 })
-AcpEscalateResult_Decision_RequiresItem = TypedDict("AcpEscalateResult_Decision_RequiresItem", {
+AcpEscalateResult_Decision_Exact: TypeAlias = AcpDecidedData_Exact
+AcpGetResult_DecisionsItem_Exact: TypeAlias = AcpDecidedData_Exact
+AcpGetResult_Resolution_Exact: TypeAlias = AcpDecidedData_Exact
+AcpResolveResult_Decision_Exact: TypeAlias = AcpDecidedData_Exact
+AcpRespondResult_Decision_Exact: TypeAlias = AcpDecidedData_Exact
+AcpSubmitResult_Decision_Exact: TypeAlias = AcpDecidedData_Exact
+AcpGetResult_RequiresItem = TypedDict("AcpGetResult_RequiresItem", {
     "answer": NotRequired[Any],  # For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes.
     "document_sha256": NotRequired[str],  # For bounce: SHA-256 of the document that the run must end with.
     "id": str,  # An existing proposal, round or run.
@@ -141,10 +428,18 @@ AcpEscalateResult_Decision_RequiresItem = TypedDict("AcpEscalateResult_Decision_
     "progress": Literal['open', 'met', 'failed'],
     "protocol": Literal['acp', 'agora', 'deliberatic', 'bounce'],
 })
-AcpEscalateResult_Decision = TypedDict("AcpEscalateResult_Decision", {
+AcpEscalateResult_Decision_RequiresItem: TypeAlias = AcpGetResult_RequiresItem
+AcpGetResult_DecisionsItem_RequiresItem: TypeAlias = AcpGetResult_RequiresItem
+AcpLineageResult_NodesItem_RequiresItem: TypeAlias = AcpGetResult_RequiresItem
+AcpResolveResult_Decision_RequiresItem: TypeAlias = AcpGetResult_RequiresItem
+AcpRespondResult_Decision_RequiresItem: TypeAlias = AcpGetResult_RequiresItem
+AcpSubmitResult_Decision_RequiresItem: TypeAlias = AcpGetResult_RequiresItem
+AcpDecidedData_RequiresItem: TypeAlias = AcpGetResult_RequiresItem
+AcpSubmittedData_RequiresItem: TypeAlias = AcpGetResult_RequiresItem
+AcpDecidedData = TypedDict("AcpDecidedData", {
     "action_id": NotRequired[str],
     "actor": NotRequired[str],
-    "approval": NotRequired[AcpEscalateResult_Decision_Approval],
+    "approval": NotRequired[AcpListItem_Approval],
     "auto": NotRequired[bool],
     "caused_by": str,
     "decided_at": str,
@@ -153,12 +448,12 @@ AcpEscalateResult_Decision = TypedDict("AcpEscalateResult_Decision", {
     "escalation": NotRequired[str],
     "event_id": str,
     "event_type": Literal['decision'],
-    "exact": AcpEscalateResult_Decision_Exact,
+    "exact": AcpDecidedData_Exact,
     "outcome": Literal['approved', 'rejected', 'escalated', 'expired'],
     "payload_hash": NotRequired[str],
     "policy": NotRequired[str],
     "proposal_id": str,
-    "requires": NotRequired[list[AcpEscalateResult_Decision_RequiresItem]],
+    "requires": NotRequired[list[AcpGetResult_RequiresItem]],
     "responsible": NotRequired[str],
     "schema_version": str,
     "supersedes": NotRequired[str],
@@ -167,8 +462,13 @@ AcpEscalateResult_Decision = TypedDict("AcpEscalateResult_Decision", {
     "votes_against": float,
     "votes_for": float,
 })
-AcpEscalateResult = TypedDict("AcpEscalateResult", {
-    "decision": NotRequired[AcpEscalateResult_Decision],  # The decision that this action caused, if any.
+AcpEscalateResult_Decision: TypeAlias = AcpDecidedData
+AcpGetResult_DecisionsItem: TypeAlias = AcpDecidedData
+AcpResolveResult_Decision: TypeAlias = AcpDecidedData
+AcpRespondResult_Decision: TypeAlias = AcpDecidedData
+AcpSubmitResult_Decision: TypeAlias = AcpDecidedData
+AcpSubmitResult = TypedDict("AcpSubmitResult", {
+    "decision": NotRequired[AcpDecidedData],  # The decision that this action caused, if any.
     "note": NotRequired[str],  # What to do if nobody can resolve the proposal, too few can respond, or requirements are still open.
     "proposal_id": str,
     "responses": int,
@@ -176,112 +476,12 @@ AcpEscalateResult = TypedDict("AcpEscalateResult", {
     "waits_for": NotRequired[list[str]],  # Humans who may resolve the proposal; present only while it is escalated.
     "weight": NotRequired[str],  # Exact weight of the response just counted.
 })
+AcpEscalateResult: TypeAlias = AcpSubmitResult
+AcpResolveResult: TypeAlias = AcpSubmitResult
+AcpRespondResult: TypeAlias = AcpSubmitResult
 AcpGetParams = TypedDict("AcpGetParams", {
     "proposal_id": str,
     "stale": NotRequired[bool],
-})
-AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey = TypedDict("AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey", {
-    "jwk": AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpGetResult_DecisionsItem_Approval_ApproversItem = TypedDict("AcpGetResult_DecisionsItem_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpGetResult_DecisionsItem_Approval_Emergency_Passkey_Jwk = TypedDict("AcpGetResult_DecisionsItem_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpGetResult_DecisionsItem_Approval_Emergency_Passkey = TypedDict("AcpGetResult_DecisionsItem_Approval_Emergency_Passkey", {
-    "jwk": AcpGetResult_DecisionsItem_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpGetResult_DecisionsItem_Approval_Emergency = TypedDict("AcpGetResult_DecisionsItem_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpGetResult_DecisionsItem_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpGetResult_DecisionsItem_Approval_Rule = TypedDict("AcpGetResult_DecisionsItem_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AcpGetResult_DecisionsItem_Approval = TypedDict("AcpGetResult_DecisionsItem_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AcpGetResult_DecisionsItem_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AcpGetResult_DecisionsItem_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AcpGetResult_DecisionsItem_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AcpGetResult_DecisionsItem_Exact = TypedDict("AcpGetResult_DecisionsItem_Exact", {
-    "votes_against": str,
-    "votes_for": str,
-})
-AcpGetResult_DecisionsItem_RequiresItem = TypedDict("AcpGetResult_DecisionsItem_RequiresItem", {
-    "answer": NotRequired[Any],  # For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes.
-    "document_sha256": NotRequired[str],  # For bounce: SHA-256 of the document that the run must end with.
-    "id": str,  # An existing proposal, round or run.
-    "opener": NotRequired[str],  # Principal that must have opened the required proposal, round or run.
-    "outcome": NotRequired[str],  # The outcome, as its own protocol names it.
-    "progress": Literal['open', 'met', 'failed'],
-    "protocol": Literal['acp', 'agora', 'deliberatic', 'bounce'],
-})
-AcpGetResult_DecisionsItem = TypedDict("AcpGetResult_DecisionsItem", {
-    "action_id": NotRequired[str],
-    "actor": NotRequired[str],
-    "approval": NotRequired[AcpGetResult_DecisionsItem_Approval],
-    "auto": NotRequired[bool],
-    "caused_by": str,
-    "decided_at": str,
-    "derived_from": NotRequired[list[str]],
-    "domain": str,
-    "escalation": NotRequired[str],
-    "event_id": str,
-    "event_type": Literal['decision'],
-    "exact": AcpGetResult_DecisionsItem_Exact,
-    "outcome": Literal['approved', 'rejected', 'escalated', 'expired'],
-    "payload_hash": NotRequired[str],
-    "policy": NotRequired[str],
-    "proposal_id": str,
-    "requires": NotRequired[list[AcpGetResult_DecisionsItem_RequiresItem]],
-    "responsible": NotRequired[str],
-    "schema_version": str,
-    "supersedes": NotRequired[str],
-    "trigger": Literal['quorum', 'timeout', 'manual'],
-    "unmet": NotRequired[Literal['open', 'failed']],
-    "votes_against": float,
-    "votes_for": float,
 })
 AcpGetResult_Escalation = TypedDict("AcpGetResult_Escalation", {
     "at_ms": int,
@@ -300,27 +500,17 @@ AcpGetResult_Held = TypedDict("AcpGetResult_Held", {
     "rule": NotRequired[str],  # The name of the policy's rule.
     "run": NotRequired[str],  # Names this run of the agent or gate.
 })
+AgentInboxResult_AsksItem_Call_Held: TypeAlias = AcpGetResult_Held
+AgoraGetResult_Held: TypeAlias = AcpGetResult_Held
 AcpGetResult_QuorumPolicy = TypedDict("AcpGetResult_QuorumPolicy", {
     "threshold": NotRequired[float],  # For a weighted quorum: the total response weight that resolves the proposal.
     "type": Literal['weighted', 'unanimous'],
 })
-AcpGetResult_RequiresItem = TypedDict("AcpGetResult_RequiresItem", {
-    "answer": NotRequired[Any],  # For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes.
-    "document_sha256": NotRequired[str],  # For bounce: SHA-256 of the document that the run must end with.
-    "id": str,  # An existing proposal, round or run.
-    "opener": NotRequired[str],  # Principal that must have opened the required proposal, round or run.
-    "outcome": NotRequired[str],  # The outcome, as its own protocol names it.
-    "progress": Literal['open', 'met', 'failed'],
-    "protocol": Literal['acp', 'agora', 'deliberatic', 'bounce'],
-})
-AcpGetResult_Resolution_Exact = TypedDict("AcpGetResult_Resolution_Exact", {
-    "votes_against": str,
-    "votes_for": str,
-})
+AcpSubmitParams_QuorumPolicy: TypeAlias = AcpGetResult_QuorumPolicy
 AcpGetResult_Resolution = TypedDict("AcpGetResult_Resolution", {
     "auto": NotRequired[bool],
     "decided_at": str,
-    "exact": AcpGetResult_Resolution_Exact,
+    "exact": AcpDecidedData_Exact,
     "outcome": Literal['approved', 'rejected', 'escalated', 'expired'],
     "schema_version": str,
     "trigger": Literal['quorum', 'timeout', 'manual'],
@@ -346,12 +536,6 @@ AcpGetResult_ResponsesItem = TypedDict("AcpGetResult_ResponsesItem", {
     "trust_score": float,
     "weight": float,
 })
-AcpGetResult_Rule = TypedDict("AcpGetResult_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
 AcpGetResult_Tally = TypedDict("AcpGetResult_Tally", {
     "responses": int,
     "votes_against": str,
@@ -361,7 +545,7 @@ AcpGetResult = TypedDict("AcpGetResult", {
     "author": str,
     "classification": NotRequired[int],
     "created_at": str,
-    "decisions": list[AcpGetResult_DecisionsItem] | None,  # Decision events, oldest first.
+    "decisions": list[AcpDecidedData] | None,  # Decision events, oldest first.
     "derived_from": NotRequired[list[str]],
     "domain": str,
     "escalation": NotRequired[AcpGetResult_Escalation],
@@ -396,15 +580,6 @@ AcpLineageParams = TypedDict("AcpLineageParams", {
     "protocol": NotRequired[Literal['acp', 'agora', 'deliberatic', 'bounce']],  # Protocol that the ID belongs to; acp by default.
     "stale": NotRequired[bool],
 })
-AcpLineageResult_NodesItem_RequiresItem = TypedDict("AcpLineageResult_NodesItem_RequiresItem", {
-    "answer": NotRequired[Any],  # For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes.
-    "document_sha256": NotRequired[str],  # For bounce: SHA-256 of the document that the run must end with.
-    "id": str,  # An existing proposal, round or run.
-    "opener": NotRequired[str],  # Principal that must have opened the required proposal, round or run.
-    "outcome": NotRequired[str],  # The outcome, as its own protocol names it.
-    "progress": Literal['open', 'met', 'failed'],
-    "protocol": Literal['acp', 'agora', 'deliberatic', 'bounce'],
-})
 AcpLineageResult_NodesItem = TypedDict("AcpLineageResult_NodesItem", {
     "depth": int,  # Number of links from the first node.
     "derived_from": NotRequired[list[str]],
@@ -413,7 +588,7 @@ AcpLineageResult_NodesItem = TypedDict("AcpLineageResult_NodesItem", {
     "opener": NotRequired[str],  # Who opened the round or run, or wrote the ACP entry.
     "outcome": NotRequired[str],  # Absent until it has ended.
     "protocol": Literal['acp', 'agora', 'deliberatic', 'bounce'],
-    "requires": NotRequired[list[AcpLineageResult_NodesItem_RequiresItem]],
+    "requires": NotRequired[list[AcpGetResult_RequiresItem]],
     "type": NotRequired[Literal['observation', 'hypothesis', 'proposal']],
     "withheld": NotRequired[bool],  # The caller lacks the clearance to see this node's links, or the entry was erased.
 })
@@ -429,70 +604,6 @@ AcpListParams = TypedDict("AcpListParams", {
     "status": NotRequired[Literal['pending', 'resolved', 'escalated', 'expired']],
     "text": NotRequired[str],  # Only those with all of these words, in any case, in the id, the author, the domain or a payload that the caller may read. A page may then be short or empty and still have a next.
     "stale": NotRequired[bool],
-})
-AcpListItem_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpListItem_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpListItem_Approval_ApproversItem_Passkey = TypedDict("AcpListItem_Approval_ApproversItem_Passkey", {
-    "jwk": AcpListItem_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpListItem_Approval_ApproversItem = TypedDict("AcpListItem_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpListItem_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpListItem_Approval_Emergency_Passkey_Jwk = TypedDict("AcpListItem_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpListItem_Approval_Emergency_Passkey = TypedDict("AcpListItem_Approval_Emergency_Passkey", {
-    "jwk": AcpListItem_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpListItem_Approval_Emergency = TypedDict("AcpListItem_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpListItem_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpListItem_Approval_Rule = TypedDict("AcpListItem_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AcpListItem_Approval = TypedDict("AcpListItem_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AcpListItem_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AcpListItem_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AcpListItem_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 AcpListItem = TypedDict("AcpListItem", {
     "approval": NotRequired[AcpListItem_Approval],  # Present once a tool call has ended; without the signed answers.
@@ -514,12 +625,20 @@ AcpMovesParams = TypedDict("AcpMovesParams", {
     "subject": str,  # The decision, named as in the inbox.
     "stale": NotRequired[bool],
 })
+AgoraMovesParams: TypeAlias = AcpMovesParams
+BounceMovesParams: TypeAlias = AcpMovesParams
+DeliberaticMovesParams: TypeAlias = AcpMovesParams
+RegistryMovesParams: TypeAlias = AcpMovesParams
 AcpMovesResult_BlockedItem = TypedDict("AcpMovesResult_BlockedItem", {
     "code": str,
     "fix": str,
     "kind": str,
     "message": str,
 })
+AgoraMovesResult_BlockedItem: TypeAlias = AcpMovesResult_BlockedItem
+BounceMovesResult_BlockedItem: TypeAlias = AcpMovesResult_BlockedItem
+DeliberaticMovesResult_BlockedItem: TypeAlias = AcpMovesResult_BlockedItem
+RegistryMovesResult_BlockedItem: TypeAlias = AcpMovesResult_BlockedItem
 AcpMovesResult_MovesItem = TypedDict("AcpMovesResult_MovesItem", {
     "choice": NotRequired[str],  # Which form of the action, such as yes or no.
     "ends": NotRequired[bool],  # It would end the round, proposal or run. What you supply can change that.
@@ -529,129 +648,25 @@ AcpMovesResult_MovesItem = TypedDict("AcpMovesResult_MovesItem", {
     "passkeys": NotRequired[list[str]],  # It needs an assertion by one of these passkeys.
     "target": NotRequired[str],  # The argument, position or text that it is about.
 })
+AgoraMovesResult_MovesItem: TypeAlias = AcpMovesResult_MovesItem
+BounceMovesResult_MovesItem: TypeAlias = AcpMovesResult_MovesItem
+DeliberaticMovesResult_MovesItem: TypeAlias = AcpMovesResult_MovesItem
+RegistryMovesResult_MovesItem: TypeAlias = AcpMovesResult_MovesItem
 AcpMovesResult = TypedDict("AcpMovesResult", {
     "blocked": NotRequired[list[AcpMovesResult_BlockedItem]],  # Kinds of action that are refused because of this key or your passkeys.
     "moves": list[AcpMovesResult_MovesItem] | None,
     "partial": NotRequired[bool],  # The decision is too large to try every move, so some may be missing.
 })
+AgoraMovesResult: TypeAlias = AcpMovesResult
+BounceMovesResult: TypeAlias = AcpMovesResult
+DeliberaticMovesResult: TypeAlias = AcpMovesResult
+RegistryMovesResult: TypeAlias = AcpMovesResult
 AcpResolveParams = TypedDict("AcpResolveParams", {
     "call_sha256": NotRequired[str],  # SHA-256 of the canonical JSON of the payload that you have seen. The answer is refused if the proposal has another. Needs state-machine version 4.
     "content_sha256": NotRequired[str],  # Likewise its content_sha256.
     "note": NotRequired[str],
     "outcome": Literal['approved', 'rejected'],
     "proposal_id": str,
-})
-AcpResolveResult_Decision_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpResolveResult_Decision_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpResolveResult_Decision_Approval_ApproversItem_Passkey = TypedDict("AcpResolveResult_Decision_Approval_ApproversItem_Passkey", {
-    "jwk": AcpResolveResult_Decision_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpResolveResult_Decision_Approval_ApproversItem = TypedDict("AcpResolveResult_Decision_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpResolveResult_Decision_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpResolveResult_Decision_Approval_Emergency_Passkey_Jwk = TypedDict("AcpResolveResult_Decision_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpResolveResult_Decision_Approval_Emergency_Passkey = TypedDict("AcpResolveResult_Decision_Approval_Emergency_Passkey", {
-    "jwk": AcpResolveResult_Decision_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpResolveResult_Decision_Approval_Emergency = TypedDict("AcpResolveResult_Decision_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpResolveResult_Decision_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpResolveResult_Decision_Approval_Rule = TypedDict("AcpResolveResult_Decision_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AcpResolveResult_Decision_Approval = TypedDict("AcpResolveResult_Decision_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AcpResolveResult_Decision_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AcpResolveResult_Decision_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AcpResolveResult_Decision_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AcpResolveResult_Decision_Exact = TypedDict("AcpResolveResult_Decision_Exact", {
-    "votes_against": str,
-    "votes_for": str,
-})
-AcpResolveResult_Decision_RequiresItem = TypedDict("AcpResolveResult_Decision_RequiresItem", {
-    "answer": NotRequired[Any],  # For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes.
-    "document_sha256": NotRequired[str],  # For bounce: SHA-256 of the document that the run must end with.
-    "id": str,  # An existing proposal, round or run.
-    "opener": NotRequired[str],  # Principal that must have opened the required proposal, round or run.
-    "outcome": NotRequired[str],  # The outcome, as its own protocol names it.
-    "progress": Literal['open', 'met', 'failed'],
-    "protocol": Literal['acp', 'agora', 'deliberatic', 'bounce'],
-})
-AcpResolveResult_Decision = TypedDict("AcpResolveResult_Decision", {
-    "action_id": NotRequired[str],
-    "actor": NotRequired[str],
-    "approval": NotRequired[AcpResolveResult_Decision_Approval],
-    "auto": NotRequired[bool],
-    "caused_by": str,
-    "decided_at": str,
-    "derived_from": NotRequired[list[str]],
-    "domain": str,
-    "escalation": NotRequired[str],
-    "event_id": str,
-    "event_type": Literal['decision'],
-    "exact": AcpResolveResult_Decision_Exact,
-    "outcome": Literal['approved', 'rejected', 'escalated', 'expired'],
-    "payload_hash": NotRequired[str],
-    "policy": NotRequired[str],
-    "proposal_id": str,
-    "requires": NotRequired[list[AcpResolveResult_Decision_RequiresItem]],
-    "responsible": NotRequired[str],
-    "schema_version": str,
-    "supersedes": NotRequired[str],
-    "trigger": Literal['quorum', 'timeout', 'manual'],
-    "unmet": NotRequired[Literal['open', 'failed']],
-    "votes_against": float,
-    "votes_for": float,
-})
-AcpResolveResult = TypedDict("AcpResolveResult", {
-    "decision": NotRequired[AcpResolveResult_Decision],  # The decision that this action caused, if any.
-    "note": NotRequired[str],  # What to do if nobody can resolve the proposal, too few can respond, or requirements are still open.
-    "proposal_id": str,
-    "responses": int,
-    "status": Literal['pending', 'resolved', 'escalated', 'expired'],
-    "waits_for": NotRequired[list[str]],  # Humans who may resolve the proposal; present only while it is escalated.
-    "weight": NotRequired[str],  # Exact weight of the response just counted.
 })
 AcpRespondParams = TypedDict("AcpRespondParams", {
     "call_sha256": NotRequired[str],  # SHA-256 of the canonical JSON of the payload that you have seen. The answer is refused if the proposal has another. Needs state-machine version 4.
@@ -663,118 +678,6 @@ AcpRespondParams = TypedDict("AcpRespondParams", {
     "response_type": Literal['endorse', 'challenge'],
     "trust_score": NotRequired[float],  # Trust score to claim. The granted value is the maximum and the default.
 })
-AcpRespondResult_Decision_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpRespondResult_Decision_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpRespondResult_Decision_Approval_ApproversItem_Passkey = TypedDict("AcpRespondResult_Decision_Approval_ApproversItem_Passkey", {
-    "jwk": AcpRespondResult_Decision_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpRespondResult_Decision_Approval_ApproversItem = TypedDict("AcpRespondResult_Decision_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpRespondResult_Decision_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpRespondResult_Decision_Approval_Emergency_Passkey_Jwk = TypedDict("AcpRespondResult_Decision_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpRespondResult_Decision_Approval_Emergency_Passkey = TypedDict("AcpRespondResult_Decision_Approval_Emergency_Passkey", {
-    "jwk": AcpRespondResult_Decision_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpRespondResult_Decision_Approval_Emergency = TypedDict("AcpRespondResult_Decision_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpRespondResult_Decision_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpRespondResult_Decision_Approval_Rule = TypedDict("AcpRespondResult_Decision_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AcpRespondResult_Decision_Approval = TypedDict("AcpRespondResult_Decision_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AcpRespondResult_Decision_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AcpRespondResult_Decision_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AcpRespondResult_Decision_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AcpRespondResult_Decision_Exact = TypedDict("AcpRespondResult_Decision_Exact", {
-    "votes_against": str,
-    "votes_for": str,
-})
-AcpRespondResult_Decision_RequiresItem = TypedDict("AcpRespondResult_Decision_RequiresItem", {
-    "answer": NotRequired[Any],  # For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes.
-    "document_sha256": NotRequired[str],  # For bounce: SHA-256 of the document that the run must end with.
-    "id": str,  # An existing proposal, round or run.
-    "opener": NotRequired[str],  # Principal that must have opened the required proposal, round or run.
-    "outcome": NotRequired[str],  # The outcome, as its own protocol names it.
-    "progress": Literal['open', 'met', 'failed'],
-    "protocol": Literal['acp', 'agora', 'deliberatic', 'bounce'],
-})
-AcpRespondResult_Decision = TypedDict("AcpRespondResult_Decision", {
-    "action_id": NotRequired[str],
-    "actor": NotRequired[str],
-    "approval": NotRequired[AcpRespondResult_Decision_Approval],
-    "auto": NotRequired[bool],
-    "caused_by": str,
-    "decided_at": str,
-    "derived_from": NotRequired[list[str]],
-    "domain": str,
-    "escalation": NotRequired[str],
-    "event_id": str,
-    "event_type": Literal['decision'],
-    "exact": AcpRespondResult_Decision_Exact,
-    "outcome": Literal['approved', 'rejected', 'escalated', 'expired'],
-    "payload_hash": NotRequired[str],
-    "policy": NotRequired[str],
-    "proposal_id": str,
-    "requires": NotRequired[list[AcpRespondResult_Decision_RequiresItem]],
-    "responsible": NotRequired[str],
-    "schema_version": str,
-    "supersedes": NotRequired[str],
-    "trigger": Literal['quorum', 'timeout', 'manual'],
-    "unmet": NotRequired[Literal['open', 'failed']],
-    "votes_against": float,
-    "votes_for": float,
-})
-AcpRespondResult = TypedDict("AcpRespondResult", {
-    "decision": NotRequired[AcpRespondResult_Decision],  # The decision that this action caused, if any.
-    "note": NotRequired[str],  # What to do if nobody can resolve the proposal, too few can respond, or requirements are still open.
-    "proposal_id": str,
-    "responses": int,
-    "status": Literal['pending', 'resolved', 'escalated', 'expired'],
-    "waits_for": NotRequired[list[str]],  # Humans who may resolve the proposal; present only while it is escalated.
-    "weight": NotRequired[str],  # Exact weight of the response just counted.
-})
 AcpSubmitParams_Held = TypedDict("AcpSubmitParams_Held", {
     "agent": NotRequired[str],  # The coding agent, such as claude-code, or exec. Absent behind a gate.
     "does": NotRequired[Sequence[Literal['publish', 'merge', 'deploy', 'spend', 'secrets', 'destroy']]],  # The risky effects that the requester has recognized in the call. It may have others.
@@ -784,10 +687,7 @@ AcpSubmitParams_Held = TypedDict("AcpSubmitParams_Held", {
     "rule": NotRequired[str],  # The name of the policy's rule.
     "run": NotRequired[str],  # Names this run of the agent or gate.
 })
-AcpSubmitParams_QuorumPolicy = TypedDict("AcpSubmitParams_QuorumPolicy", {
-    "threshold": NotRequired[float],  # For a weighted quorum: the total response weight that resolves the proposal.
-    "type": Literal['weighted', 'unanimous'],
-})
+AgoraProposeParams_Held: TypeAlias = AcpSubmitParams_Held
 AcpSubmitParams_RequiresItem = TypedDict("AcpSubmitParams_RequiresItem", {
     "answer": NotRequired[Any],  # For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes.
     "document_sha256": NotRequired[str],  # For bounce: SHA-256 of the document that the run must end with.
@@ -807,143 +707,22 @@ AcpSubmitParams = TypedDict("AcpSubmitParams", {
     "payload": Mapping[str, Any],  # What is proposed; it never changes.
     "proposal_id": NotRequired[str],  # If set, must equal the ID of the action.
     "quorum": NotRequired[int],  # Number of responses that resolves the proposal.
-    "quorum_policy": NotRequired[AcpSubmitParams_QuorumPolicy],  # A quorum rule to use instead of quorum.
+    "quorum_policy": NotRequired[AcpGetResult_QuorumPolicy],  # A quorum rule to use instead of quorum.
     "requires": NotRequired[Sequence[AcpSubmitParams_RequiresItem]],  # Other decisions required for approval, in addition to the proposal's own quorum.
     "responsible": NotRequired[str],  # Human or team that should resolve an escalation, unless the operators have configured one.
     "type": Literal['observation', 'hypothesis', 'proposal'],  # Observations and hypotheses resolve on submission.
-})
-AcpSubmitResult_Decision_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpSubmitResult_Decision_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpSubmitResult_Decision_Approval_ApproversItem_Passkey = TypedDict("AcpSubmitResult_Decision_Approval_ApproversItem_Passkey", {
-    "jwk": AcpSubmitResult_Decision_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpSubmitResult_Decision_Approval_ApproversItem = TypedDict("AcpSubmitResult_Decision_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpSubmitResult_Decision_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpSubmitResult_Decision_Approval_Emergency_Passkey_Jwk = TypedDict("AcpSubmitResult_Decision_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpSubmitResult_Decision_Approval_Emergency_Passkey = TypedDict("AcpSubmitResult_Decision_Approval_Emergency_Passkey", {
-    "jwk": AcpSubmitResult_Decision_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpSubmitResult_Decision_Approval_Emergency = TypedDict("AcpSubmitResult_Decision_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpSubmitResult_Decision_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpSubmitResult_Decision_Approval_Rule = TypedDict("AcpSubmitResult_Decision_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AcpSubmitResult_Decision_Approval = TypedDict("AcpSubmitResult_Decision_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AcpSubmitResult_Decision_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AcpSubmitResult_Decision_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AcpSubmitResult_Decision_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AcpSubmitResult_Decision_Exact = TypedDict("AcpSubmitResult_Decision_Exact", {
-    "votes_against": str,
-    "votes_for": str,
-})
-AcpSubmitResult_Decision_RequiresItem = TypedDict("AcpSubmitResult_Decision_RequiresItem", {
-    "answer": NotRequired[Any],  # For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes.
-    "document_sha256": NotRequired[str],  # For bounce: SHA-256 of the document that the run must end with.
-    "id": str,  # An existing proposal, round or run.
-    "opener": NotRequired[str],  # Principal that must have opened the required proposal, round or run.
-    "outcome": NotRequired[str],  # The outcome, as its own protocol names it.
-    "progress": Literal['open', 'met', 'failed'],
-    "protocol": Literal['acp', 'agora', 'deliberatic', 'bounce'],
-})
-AcpSubmitResult_Decision = TypedDict("AcpSubmitResult_Decision", {
-    "action_id": NotRequired[str],
-    "actor": NotRequired[str],
-    "approval": NotRequired[AcpSubmitResult_Decision_Approval],
-    "auto": NotRequired[bool],
-    "caused_by": str,
-    "decided_at": str,
-    "derived_from": NotRequired[list[str]],
-    "domain": str,
-    "escalation": NotRequired[str],
-    "event_id": str,
-    "event_type": Literal['decision'],
-    "exact": AcpSubmitResult_Decision_Exact,
-    "outcome": Literal['approved', 'rejected', 'escalated', 'expired'],
-    "payload_hash": NotRequired[str],
-    "policy": NotRequired[str],
-    "proposal_id": str,
-    "requires": NotRequired[list[AcpSubmitResult_Decision_RequiresItem]],
-    "responsible": NotRequired[str],
-    "schema_version": str,
-    "supersedes": NotRequired[str],
-    "trigger": Literal['quorum', 'timeout', 'manual'],
-    "unmet": NotRequired[Literal['open', 'failed']],
-    "votes_against": float,
-    "votes_for": float,
-})
-AcpSubmitResult = TypedDict("AcpSubmitResult", {
-    "decision": NotRequired[AcpSubmitResult_Decision],  # The decision that this action caused, if any.
-    "note": NotRequired[str],  # What to do if nobody can resolve the proposal, too few can respond, or requirements are still open.
-    "proposal_id": str,
-    "responses": int,
-    "status": Literal['pending', 'resolved', 'escalated', 'expired'],
-    "waits_for": NotRequired[list[str]],  # Humans who may resolve the proposal; present only while it is escalated.
-    "weight": NotRequired[str],  # Exact weight of the response just counted.
 })
 AgentInboxParams = TypedDict("AgentInboxParams", {
     "stale": NotRequired[bool],  # Read this node's local state, which may be out of date.
     "version": NotRequired[str],  # The version field of the previous response.
     "wait_ms": NotRequired[int],  # Milliseconds to wait for the inbox to differ from version or, without version, to be non-empty.
 })
-AgentInboxResult_AsksItem_Call_Held = TypedDict("AgentInboxResult_AsksItem_Call_Held", {
-    "agent": NotRequired[str],  # The coding agent, such as claude-code, or exec. Absent behind a gate.
-    "does": NotRequired[list[Literal['publish', 'merge', 'deploy', 'spend', 'secrets', 'destroy']]],  # The risky effects that the requester has recognized in the call. It may have others.
-    "lines": NotRequired[list[int]],  # For each replacement of an edit, or each hunk of a patch: the line of the file at which it begins, or 0 if that is unknown.
-    "project": NotRequired[str],  # The name of the agent's project.
-    "root": NotRequired[str],  # The project's directory.
-    "rule": NotRequired[str],  # The name of the policy's rule.
-    "run": NotRequired[str],  # Names this run of the agent or gate.
-})
 AgentInboxResult_AsksItem_Call = TypedDict("AgentInboxResult_AsksItem_Call", {
     "agent": NotRequired[str],  # Only for the call of a hook or of exec: which, such as claude-code.
     "arguments": NotRequired[Any],  # Absent above 16 KiB: read them from the subject.
     "by": str,  # The principal that proposed the call.
     "caller": NotRequired[Literal['waiting', 'away']],  # Only for calls that a retry can take over. away: no request waits now, and an approval applies to the next retry.
-    "held": NotRequired[AgentInboxResult_AsksItem_Call_Held],  # Where the call was held, as its requester says.
+    "held": NotRequired[AcpGetResult_Held],  # Where the call was held, as its requester says.
     "reason": NotRequired[str],  # Why the policy requires a decision.
     "repeats": NotRequired[str],  # The decision on an identical call that a restore or recovery has voided. That call may have run.
     "server": str,
@@ -971,23 +750,26 @@ AgentInboxResult = TypedDict("AgentInboxResult", {
     "omitted": int,
     "version": str,
 })
-AgoraAcknowledgeParams_Passkey = TypedDict("AgoraAcknowledgeParams_Passkey", {
+AgoraVetoParams_Passkey = TypedDict("AgoraVetoParams_Passkey", {
     "authenticator_data": str,  # As the browser gives it, in base64url without padding.
     "client_data": str,  # clientDataJSON, likewise.
     "kid": str,  # The passkey's thumbprint.
     "signature": str,  # Likewise.
 })
+AgoraAcknowledgeParams_Passkey: TypeAlias = AgoraVetoParams_Passkey
+AgoraVoteParams_Passkey: TypeAlias = AgoraVetoParams_Passkey
+RegistryAgreeResetParams_Passkey: TypeAlias = AgoraVetoParams_Passkey
+RegistryPasskeyParams_Passkey: TypeAlias = AgoraVetoParams_Passkey
+RegistryPasskeyParams_Proof: TypeAlias = AgoraVetoParams_Passkey
+RegistryRevokeParams_Passkey: TypeAlias = AgoraVetoParams_Passkey
+RegistrySetDomainParams_Passkey: TypeAlias = AgoraVetoParams_Passkey
+RegistryWithdrawDomainParams_Passkey: TypeAlias = AgoraVetoParams_Passkey
+RegistryWithdrawDomainResult_Passkey: TypeAlias = AgoraVetoParams_Passkey
 AgoraAcknowledgeParams = TypedDict("AgoraAcknowledgeParams", {
-    "passkey": NotRequired[AgoraAcknowledgeParams_Passkey],  # An assertion by your passkey. Required if the rule pins one for you.
+    "passkey": NotRequired[AgoraVetoParams_Passkey],  # An assertion by your passkey. Required if the rule pins one for you.
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
 })
-AgoraAcknowledgeResult_Rule = TypedDict("AgoraAcknowledgeResult_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraAcknowledgeResult = TypedDict("AgoraAcknowledgeResult", {
+AgoraAcknowledgedData = TypedDict("AgoraAcknowledgedData", {
     "acknowledgedBy": str,
     "actionId": str,
     "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
@@ -996,133 +778,116 @@ AgoraAcknowledgeResult = TypedDict("AgoraAcknowledgeResult", {
     "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "proposerId": str,
     "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraAcknowledgeResult_Rule],  # The domain's rule under which the round was opened, if it has one.
+    "rule": NotRequired[AcpGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "waiting": NotRequired[list[str]],  # The members in whose inboxes the emergency stays.
 })
+AgoraAcknowledgeResult: TypeAlias = AgoraAcknowledgedData
 AgoraDelegateParams = TypedDict("AgoraDelegateParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
     "to": str,  # Another voter of the round.
 })
-AgoraDelegateResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraDelegateResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraDelegateResult_Approval_ApproversItem_Passkey = TypedDict("AgoraDelegateResult_Approval_ApproversItem_Passkey", {
-    "jwk": AgoraDelegateResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraDelegateResult_Approval_ApproversItem = TypedDict("AgoraDelegateResult_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraDelegateResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraDelegateResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraDelegateResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraDelegateResult_Approval_Emergency_Passkey = TypedDict("AgoraDelegateResult_Approval_Emergency_Passkey", {
-    "jwk": AgoraDelegateResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraDelegateResult_Approval_Emergency = TypedDict("AgoraDelegateResult_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraDelegateResult_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraDelegateResult_Approval_Rule = TypedDict("AgoraDelegateResult_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraDelegateResult_Approval = TypedDict("AgoraDelegateResult_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AgoraDelegateResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AgoraDelegateResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AgoraDelegateResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AgoraDelegateResult_Resolution_Emergency = TypedDict("AgoraDelegateResult_Resolution_Emergency", {
+AgoraGetResult_VotesValue = TypedDict("AgoraGetResult_VotesValue", {
     "agentId": str,
     "castAt": NotRequired[int],
     "choice": str,
     "reason": NotRequired[str],
 })
-AgoraDelegateResult_Resolution_Tally = TypedDict("AgoraDelegateResult_Resolution_Tally", {
+AgoraDelegateResult_Resolution_Emergency: TypeAlias = AgoraGetResult_VotesValue
+AgoraEvaluateResult_Resolution_Emergency: TypeAlias = AgoraGetResult_VotesValue
+AgoraGetResult_Resolution_Emergency: TypeAlias = AgoraGetResult_VotesValue
+AgoraListItem_Resolution_Emergency: TypeAlias = AgoraGetResult_VotesValue
+AgoraProposeResult_Resolution_Emergency: TypeAlias = AgoraGetResult_VotesValue
+AgoraRevokeResult_Resolution_Emergency: TypeAlias = AgoraGetResult_VotesValue
+AgoraVetoResult_Resolution_Emergency: TypeAlias = AgoraGetResult_VotesValue
+AgoraVoteResult_Resolution_Emergency: TypeAlias = AgoraGetResult_VotesValue
+AgoraResolvedData_Resolution_Emergency: TypeAlias = AgoraGetResult_VotesValue
+AgoraListItem_Tally = TypedDict("AgoraListItem_Tally", {
     "abstainWeight": float,
     "noWeight": float,
     "votersRegistered": int,
     "votesCast": int,
     "yesWeight": float,
 })
-AgoraDelegateResult_Resolution_Veto = TypedDict("AgoraDelegateResult_Resolution_Veto", {
+AgoraDelegateResult_Resolution_Tally: TypeAlias = AgoraListItem_Tally
+AgoraDelegateResult_Tally: TypeAlias = AgoraListItem_Tally
+AgoraEvaluateResult_Resolution_Tally: TypeAlias = AgoraListItem_Tally
+AgoraEvaluateResult_Tally: TypeAlias = AgoraListItem_Tally
+AgoraGetResult_Resolution_Tally: TypeAlias = AgoraListItem_Tally
+AgoraGetResult_Tally: TypeAlias = AgoraListItem_Tally
+AgoraListItem_Resolution_Tally: TypeAlias = AgoraListItem_Tally
+AgoraProposeResult_Resolution_Tally: TypeAlias = AgoraListItem_Tally
+AgoraProposeResult_Tally: TypeAlias = AgoraListItem_Tally
+AgoraRevokeResult_Resolution_Tally: TypeAlias = AgoraListItem_Tally
+AgoraRevokeResult_Tally: TypeAlias = AgoraListItem_Tally
+AgoraVetoResult_Resolution_Tally: TypeAlias = AgoraListItem_Tally
+AgoraVetoResult_Tally: TypeAlias = AgoraListItem_Tally
+AgoraVoteResult_Resolution_Tally: TypeAlias = AgoraListItem_Tally
+AgoraVoteResult_Tally: TypeAlias = AgoraListItem_Tally
+AgoraDelegatedData_Tally: TypeAlias = AgoraListItem_Tally
+AgoraResolvedData_Resolution_Tally: TypeAlias = AgoraListItem_Tally
+AgoraRevokedData_Tally: TypeAlias = AgoraListItem_Tally
+AgoraVotedData_Tally: TypeAlias = AgoraListItem_Tally
+AgoraGetResult_Veto = TypedDict("AgoraGetResult_Veto", {
     "agentId": str,
     "castAt": NotRequired[int],
     "reason": NotRequired[str],
 })
-AgoraDelegateResult_Resolution_Withdrawal = TypedDict("AgoraDelegateResult_Resolution_Withdrawal", {
+AgoraDelegateResult_Resolution_Veto: TypeAlias = AgoraGetResult_Veto
+AgoraEvaluateResult_Resolution_Veto: TypeAlias = AgoraGetResult_Veto
+AgoraGetResult_Resolution_Veto: TypeAlias = AgoraGetResult_Veto
+AgoraGetResult_VetoesItem: TypeAlias = AgoraGetResult_Veto
+AgoraListItem_Resolution_Veto: TypeAlias = AgoraGetResult_Veto
+AgoraProposeResult_Resolution_Veto: TypeAlias = AgoraGetResult_Veto
+AgoraRevokeResult_Resolution_Veto: TypeAlias = AgoraGetResult_Veto
+AgoraVetoResult_Resolution_Veto: TypeAlias = AgoraGetResult_Veto
+AgoraVoteResult_Resolution_Veto: TypeAlias = AgoraGetResult_Veto
+AgoraResolvedData_Resolution_Veto: TypeAlias = AgoraGetResult_Veto
+AgoraListItem_Resolution_Withdrawal = TypedDict("AgoraListItem_Resolution_Withdrawal", {
     "agentId": NotRequired[str],
     "reason": NotRequired[str],
 })
-AgoraDelegateResult_Resolution = TypedDict("AgoraDelegateResult_Resolution", {
-    "emergency": NotRequired[AgoraDelegateResult_Resolution_Emergency],
+AgoraDelegateResult_Resolution_Withdrawal: TypeAlias = AgoraListItem_Resolution_Withdrawal
+AgoraEvaluateResult_Resolution_Withdrawal: TypeAlias = AgoraListItem_Resolution_Withdrawal
+AgoraGetResult_Resolution_Withdrawal: TypeAlias = AgoraListItem_Resolution_Withdrawal
+AgoraProposeResult_Resolution_Withdrawal: TypeAlias = AgoraListItem_Resolution_Withdrawal
+AgoraRevokeResult_Resolution_Withdrawal: TypeAlias = AgoraListItem_Resolution_Withdrawal
+AgoraVetoResult_Resolution_Withdrawal: TypeAlias = AgoraListItem_Resolution_Withdrawal
+AgoraVoteResult_Resolution_Withdrawal: TypeAlias = AgoraListItem_Resolution_Withdrawal
+AgoraResolvedData_Resolution_Withdrawal: TypeAlias = AgoraListItem_Resolution_Withdrawal
+AgoraListItem_Resolution = TypedDict("AgoraListItem_Resolution", {
+    "emergency": NotRequired[AgoraGetResult_VotesValue],
     "outcome": str,
     "resolvedAt": int,
-    "tally": NotRequired[AgoraDelegateResult_Resolution_Tally],
-    "veto": NotRequired[AgoraDelegateResult_Resolution_Veto],
-    "withdrawal": NotRequired[AgoraDelegateResult_Resolution_Withdrawal],
+    "tally": NotRequired[AgoraListItem_Tally],
+    "veto": NotRequired[AgoraGetResult_Veto],
+    "withdrawal": NotRequired[AgoraListItem_Resolution_Withdrawal],
 })
-AgoraDelegateResult_Rule = TypedDict("AgoraDelegateResult_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraDelegateResult_Tally = TypedDict("AgoraDelegateResult_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraDelegateResult = TypedDict("AgoraDelegateResult", {
+AgoraDelegateResult_Resolution: TypeAlias = AgoraListItem_Resolution
+AgoraEvaluateResult_Resolution: TypeAlias = AgoraListItem_Resolution
+AgoraGetResult_Resolution: TypeAlias = AgoraListItem_Resolution
+AgoraProposeResult_Resolution: TypeAlias = AgoraListItem_Resolution
+AgoraRevokeResult_Resolution: TypeAlias = AgoraListItem_Resolution
+AgoraVetoResult_Resolution: TypeAlias = AgoraListItem_Resolution
+AgoraVoteResult_Resolution: TypeAlias = AgoraListItem_Resolution
+AgoraResolvedData_Resolution: TypeAlias = AgoraListItem_Resolution
+AgoraVetoResult = TypedDict("AgoraVetoResult", {
     "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
-    "approval": NotRequired[AgoraDelegateResult_Approval],
+    "approval": NotRequired[AcpListItem_Approval],
     "decidable": bool,
     "domain": NotRequired[str],
     "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "proposerId": str,
-    "resolution": AgoraDelegateResult_Resolution | None,
+    "resolution": AgoraListItem_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraDelegateResult_Rule],  # The domain's rule under which the round was opened, if it has one.
+    "rule": NotRequired[AcpGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "status": str,
-    "tally": AgoraDelegateResult_Tally,
+    "tally": AgoraListItem_Tally,
 })
+AgoraDelegateResult: TypeAlias = AgoraVetoResult
+AgoraEvaluateResult: TypeAlias = AgoraVetoResult
+AgoraProposeResult: TypeAlias = AgoraVetoResult
+AgoraRevokeResult: TypeAlias = AgoraVetoResult
+AgoraVoteResult: TypeAlias = AgoraVetoResult
 AgoraDissentsParams = TypedDict("AgoraDissentsParams", {
     "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
     "agentId": NotRequired[str],  # Only dissents by this agent, oldest first.
@@ -1139,205 +904,13 @@ AgoraDissentsItem = TypedDict("AgoraDissentsItem", {
     "resolvedAt": int,
     "roundId": str,
 })
-AgoraEvaluateParams = TypedDict("AgoraEvaluateParams", {
+AgoraRevokeParams = TypedDict("AgoraRevokeParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
 })
-AgoraEvaluateResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraEvaluateResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraEvaluateResult_Approval_ApproversItem_Passkey = TypedDict("AgoraEvaluateResult_Approval_ApproversItem_Passkey", {
-    "jwk": AgoraEvaluateResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraEvaluateResult_Approval_ApproversItem = TypedDict("AgoraEvaluateResult_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraEvaluateResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraEvaluateResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraEvaluateResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraEvaluateResult_Approval_Emergency_Passkey = TypedDict("AgoraEvaluateResult_Approval_Emergency_Passkey", {
-    "jwk": AgoraEvaluateResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraEvaluateResult_Approval_Emergency = TypedDict("AgoraEvaluateResult_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraEvaluateResult_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraEvaluateResult_Approval_Rule = TypedDict("AgoraEvaluateResult_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraEvaluateResult_Approval = TypedDict("AgoraEvaluateResult_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AgoraEvaluateResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AgoraEvaluateResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AgoraEvaluateResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AgoraEvaluateResult_Resolution_Emergency = TypedDict("AgoraEvaluateResult_Resolution_Emergency", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "choice": str,
-    "reason": NotRequired[str],
-})
-AgoraEvaluateResult_Resolution_Tally = TypedDict("AgoraEvaluateResult_Resolution_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraEvaluateResult_Resolution_Veto = TypedDict("AgoraEvaluateResult_Resolution_Veto", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "reason": NotRequired[str],
-})
-AgoraEvaluateResult_Resolution_Withdrawal = TypedDict("AgoraEvaluateResult_Resolution_Withdrawal", {
-    "agentId": NotRequired[str],
-    "reason": NotRequired[str],
-})
-AgoraEvaluateResult_Resolution = TypedDict("AgoraEvaluateResult_Resolution", {
-    "emergency": NotRequired[AgoraEvaluateResult_Resolution_Emergency],
-    "outcome": str,
-    "resolvedAt": int,
-    "tally": NotRequired[AgoraEvaluateResult_Resolution_Tally],
-    "veto": NotRequired[AgoraEvaluateResult_Resolution_Veto],
-    "withdrawal": NotRequired[AgoraEvaluateResult_Resolution_Withdrawal],
-})
-AgoraEvaluateResult_Rule = TypedDict("AgoraEvaluateResult_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraEvaluateResult_Tally = TypedDict("AgoraEvaluateResult_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraEvaluateResult = TypedDict("AgoraEvaluateResult", {
-    "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
-    "approval": NotRequired[AgoraEvaluateResult_Approval],
-    "decidable": bool,
-    "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
-    "proposerId": str,
-    "resolution": AgoraEvaluateResult_Resolution | None,
-    "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraEvaluateResult_Rule],  # The domain's rule under which the round was opened, if it has one.
-    "status": str,
-    "tally": AgoraEvaluateResult_Tally,
-})
+AgoraEvaluateParams: TypeAlias = AgoraRevokeParams
 AgoraGetParams = TypedDict("AgoraGetParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
     "stale": NotRequired[bool],
-})
-AgoraGetResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraGetResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraGetResult_Approval_ApproversItem_Passkey = TypedDict("AgoraGetResult_Approval_ApproversItem_Passkey", {
-    "jwk": AgoraGetResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraGetResult_Approval_ApproversItem = TypedDict("AgoraGetResult_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraGetResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraGetResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraGetResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraGetResult_Approval_Emergency_Passkey = TypedDict("AgoraGetResult_Approval_Emergency_Passkey", {
-    "jwk": AgoraGetResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraGetResult_Approval_Emergency = TypedDict("AgoraGetResult_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraGetResult_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraGetResult_Approval_Rule = TypedDict("AgoraGetResult_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraGetResult_Approval = TypedDict("AgoraGetResult_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AgoraGetResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AgoraGetResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AgoraGetResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AgoraGetResult_Held = TypedDict("AgoraGetResult_Held", {
-    "agent": NotRequired[str],  # The coding agent, such as claude-code, or exec. Absent behind a gate.
-    "does": NotRequired[list[Literal['publish', 'merge', 'deploy', 'spend', 'secrets', 'destroy']]],  # The risky effects that the requester has recognized in the call. It may have others.
-    "lines": NotRequired[list[int]],  # For each replacement of an edit, or each hunk of a patch: the line of the file at which it begins, or 0 if that is unknown.
-    "project": NotRequired[str],  # The name of the agent's project.
-    "root": NotRequired[str],  # The project's directory.
-    "rule": NotRequired[str],  # The name of the policy's rule.
-    "run": NotRequired[str],  # Names this run of the agent or gate.
 })
 AgoraGetResult_Panel_GroupsItem = TypedDict("AgoraGetResult_Panel_GroupsItem", {
     "approvedBy": list[str] | None,  # Those of them whose yes counts.
@@ -1356,10 +929,13 @@ AgoraGetResult_Panel = TypedDict("AgoraGetResult_Panel", {
     "restricted": NotRequired[bool],  # Only the requester, its owner, the rule's members and the domain's owners may read the round.
     "veto": NotRequired[bool],  # One member's no rejects the round.
 })
-AgoraGetResult_Proposal_Quorum = TypedDict("AgoraGetResult_Proposal_Quorum", {
+AgoraListItem_Quorum = TypedDict("AgoraListItem_Quorum", {
     "type": Literal['count', 'fraction'],
     "value": Any,
 })
+AgoraGetResult_Proposal_Quorum: TypeAlias = AgoraListItem_Quorum
+AgoraProposeParams_Quorum: TypeAlias = AgoraListItem_Quorum
+AgoraProposedData_Quorum: TypeAlias = AgoraListItem_Quorum
 AgoraGetResult_Proposal = TypedDict("AgoraGetResult_Proposal", {
     "action": NotRequired[Any],
     "allowDelegation": NotRequired[bool],
@@ -1367,96 +943,37 @@ AgoraGetResult_Proposal = TypedDict("AgoraGetResult_Proposal", {
     "createdAt": NotRequired[int],
     "id": str,
     "proposerId": str,
-    "quorum": AgoraGetResult_Proposal_Quorum,  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
+    "quorum": AgoraListItem_Quorum,  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
     "timeoutMs": NotRequired[int],
     "vetoers": NotRequired[list[str]],
     "voters": list[str] | None,
     "weights": NotRequired[dict[str, float]],
 })
-AgoraGetResult_Resolution_Emergency = TypedDict("AgoraGetResult_Resolution_Emergency", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "choice": str,
-    "reason": NotRequired[str],
-})
-AgoraGetResult_Resolution_Tally = TypedDict("AgoraGetResult_Resolution_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraGetResult_Resolution_Veto = TypedDict("AgoraGetResult_Resolution_Veto", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "reason": NotRequired[str],
-})
-AgoraGetResult_Resolution_Withdrawal = TypedDict("AgoraGetResult_Resolution_Withdrawal", {
-    "agentId": NotRequired[str],
-    "reason": NotRequired[str],
-})
-AgoraGetResult_Resolution = TypedDict("AgoraGetResult_Resolution", {
-    "emergency": NotRequired[AgoraGetResult_Resolution_Emergency],
-    "outcome": str,
-    "resolvedAt": int,
-    "tally": NotRequired[AgoraGetResult_Resolution_Tally],
-    "veto": NotRequired[AgoraGetResult_Resolution_Veto],
-    "withdrawal": NotRequired[AgoraGetResult_Resolution_Withdrawal],
-})
-AgoraGetResult_Rule = TypedDict("AgoraGetResult_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraGetResult_Tally = TypedDict("AgoraGetResult_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraGetResult_Veto = TypedDict("AgoraGetResult_Veto", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "reason": NotRequired[str],
-})
-AgoraGetResult_VetoesItem = TypedDict("AgoraGetResult_VetoesItem", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "reason": NotRequired[str],
-})
-AgoraGetResult_VotesValue = TypedDict("AgoraGetResult_VotesValue", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "choice": str,
-    "reason": NotRequired[str],
-})
 AgoraGetResult = TypedDict("AgoraGetResult", {
     "acknowledgedBy": NotRequired[str],  # Who has last acknowledged the emergency, unless the round was archived by then.
     "actionHash": str,
     "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
-    "approval": NotRequired[AgoraGetResult_Approval],
+    "approval": NotRequired[AcpListItem_Approval],
     "autoEvaluate": bool,
     "castBy": NotRequired[dict[str, str]],
     "decidable": bool,
     "delegations": NotRequired[dict[str, str]],
     "domain": NotRequired[str],
     "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
-    "held": NotRequired[AgoraGetResult_Held],  # Where a tool call was held, as its requester says.
+    "held": NotRequired[AcpGetResult_Held],  # Where a tool call was held, as its requester says.
     "panel": NotRequired[AgoraGetResult_Panel],  # Under a rule: what it asks for, and what is still missing.
     "proposal": AgoraGetResult_Proposal,
     "proposerId": str,
-    "resolution": AgoraGetResult_Resolution | None,
+    "resolution": AgoraListItem_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
+    "rule": NotRequired[AcpGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "startWithinMs": NotRequired[int],  # An approval lapses unless the call starts within this time of the decision.
     "status": str,
-    "tally": AgoraGetResult_Tally,
+    "tally": AgoraListItem_Tally,
     "unacknowledged": NotRequired[bool],  # The round has ended as an emergency, which is still in a member's inbox.
     "uncounted": NotRequired[list[str]],  # While a round with approvals is pending: the voters whose yes is in the tally and no longer counts, as after a revocation.
     "veto": AgoraGetResult_Veto | None,
-    "vetoes": list[AgoraGetResult_VetoesItem] | None,
+    "vetoes": list[AgoraGetResult_Veto] | None,
     "votes": dict[str, AgoraGetResult_VotesValue] | None,
     "votesNeeded": int,
 })
@@ -1469,120 +986,9 @@ AgoraListParams = TypedDict("AgoraListParams", {
     "text": NotRequired[str],  # Only those with all of these words, in any case, in the name, the domain or the action. A page may then be short or empty and still have a next.
     "stale": NotRequired[bool],
 })
-AgoraListItem_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraListItem_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraListItem_Approval_ApproversItem_Passkey = TypedDict("AgoraListItem_Approval_ApproversItem_Passkey", {
-    "jwk": AgoraListItem_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraListItem_Approval_ApproversItem = TypedDict("AgoraListItem_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraListItem_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraListItem_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraListItem_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraListItem_Approval_Emergency_Passkey = TypedDict("AgoraListItem_Approval_Emergency_Passkey", {
-    "jwk": AgoraListItem_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraListItem_Approval_Emergency = TypedDict("AgoraListItem_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraListItem_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraListItem_Approval_Rule = TypedDict("AgoraListItem_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraListItem_Approval = TypedDict("AgoraListItem_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AgoraListItem_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AgoraListItem_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AgoraListItem_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AgoraListItem_Quorum = TypedDict("AgoraListItem_Quorum", {
-    "type": Literal['count', 'fraction'],
-    "value": Any,
-})
-AgoraListItem_Resolution_Emergency = TypedDict("AgoraListItem_Resolution_Emergency", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "choice": str,
-    "reason": NotRequired[str],
-})
-AgoraListItem_Resolution_Tally = TypedDict("AgoraListItem_Resolution_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraListItem_Resolution_Veto = TypedDict("AgoraListItem_Resolution_Veto", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "reason": NotRequired[str],
-})
-AgoraListItem_Resolution_Withdrawal = TypedDict("AgoraListItem_Resolution_Withdrawal", {
-    "agentId": NotRequired[str],
-    "reason": NotRequired[str],
-})
-AgoraListItem_Resolution = TypedDict("AgoraListItem_Resolution", {
-    "emergency": NotRequired[AgoraListItem_Resolution_Emergency],
-    "outcome": str,
-    "resolvedAt": int,
-    "tally": NotRequired[AgoraListItem_Resolution_Tally],
-    "veto": NotRequired[AgoraListItem_Resolution_Veto],
-    "withdrawal": NotRequired[AgoraListItem_Resolution_Withdrawal],
-})
-AgoraListItem_Rule = TypedDict("AgoraListItem_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraListItem_Tally = TypedDict("AgoraListItem_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
 AgoraListItem = TypedDict("AgoraListItem", {
     "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
-    "approval": NotRequired[AgoraListItem_Approval],
+    "approval": NotRequired[AcpListItem_Approval],
     "approvals": NotRequired[int],
     "createdAt": int,
     "decidable": bool,
@@ -1592,584 +998,52 @@ AgoraListItem = TypedDict("AgoraListItem", {
     "quorum": AgoraListItem_Quorum,  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
     "resolution": AgoraListItem_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraListItem_Rule],  # The domain's rule under which the round was opened, if it has one.
+    "rule": NotRequired[AcpGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "status": str,
     "tally": AgoraListItem_Tally,
     "timeoutMs": NotRequired[int],
 })
-AgoraMovesParams = TypedDict("AgoraMovesParams", {
-    "kid": NotRequired[str],  # Which of your keys would sign; the primary key by default.
-    "subject": str,  # The decision, named as in the inbox.
-    "stale": NotRequired[bool],
-})
-AgoraMovesResult_BlockedItem = TypedDict("AgoraMovesResult_BlockedItem", {
-    "code": str,
-    "fix": str,
-    "kind": str,
-    "message": str,
-})
-AgoraMovesResult_MovesItem = TypedDict("AgoraMovesResult_MovesItem", {
-    "choice": NotRequired[str],  # Which form of the action, such as yes or no.
-    "ends": NotRequired[bool],  # It would end the round, proposal or run. What you supply can change that.
-    "idle": NotRequired[bool],  # It would change nothing.
-    "kind": str,
-    "needs": NotRequired[list[str]],  # Fields of the body that you supply. Their content is judged when you send it.
-    "passkeys": NotRequired[list[str]],  # It needs an assertion by one of these passkeys.
-    "target": NotRequired[str],  # The argument, position or text that it is about.
-})
-AgoraMovesResult = TypedDict("AgoraMovesResult", {
-    "blocked": NotRequired[list[AgoraMovesResult_BlockedItem]],  # Kinds of action that are refused because of this key or your passkeys.
-    "moves": list[AgoraMovesResult_MovesItem] | None,
-    "partial": NotRequired[bool],  # The decision is too large to try every move, so some may be missing.
-})
-AgoraProposeParams_Held = TypedDict("AgoraProposeParams_Held", {
-    "agent": NotRequired[str],  # The coding agent, such as claude-code, or exec. Absent behind a gate.
-    "does": NotRequired[Sequence[Literal['publish', 'merge', 'deploy', 'spend', 'secrets', 'destroy']]],  # The risky effects that the requester has recognized in the call. It may have others.
-    "lines": NotRequired[Sequence[int]],  # For each replacement of an edit, or each hunk of a patch: the line of the file at which it begins, or 0 if that is unknown.
-    "project": NotRequired[str],  # The name of the agent's project.
-    "root": NotRequired[str],  # The project's directory.
-    "rule": NotRequired[str],  # The name of the policy's rule.
-    "run": NotRequired[str],  # Names this run of the agent or gate.
-})
-AgoraProposeParams_Quorum = TypedDict("AgoraProposeParams_Quorum", {
-    "type": Literal['count', 'fraction'],
-    "value": Any,
-})
-AgoraProposeParams_Request = TypedDict("AgoraProposeParams_Request", {
+GateUseParams_Request = TypedDict("GateUseParams_Request", {
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
     "require": NotRequired[Mapping[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
 })
+AgoraProposeParams_Request: TypeAlias = GateUseParams_Request
 AgoraProposeParams = TypedDict("AgoraProposeParams", {
     "action": Mapping[str, Any],  # What is to be done if the round approves.
     "allowDelegation": NotRequired[bool],  # Let voters delegate to each other. One key may then cast many votes.
     "approvals": NotRequired[int],  # Alternative to quorum: the round is approved once this many voters have voted yes, and rejected once they no longer can. It needs no evaluation. The proposer and grants without authority do not vote. Needs state-machine version 3.
     "autoEvaluate": NotRequired[bool],  # Evaluate the round after every vote and veto.
     "domain": NotRequired[str],  # Alternative to voters: all grant holders in this domain when the round opens. A quorum must be more than half of them. If the domain has a rule, its members vote, and approvals can only tighten it.
-    "held": NotRequired[AgoraProposeParams_Held],  # For a tool call: where it was held, for its approvers. Needs state-machine version 4.
+    "held": NotRequired[AcpSubmitParams_Held],  # For a tool call: where it was held, for its approvers. Needs state-machine version 4.
     "id": NotRequired[str],  # ID that is unique among the proposer's rounds and has no slash; the signed action's ID by default. The round is named PROPOSER/ID.
-    "quorum": NotRequired[AgoraProposeParams_Quorum],  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
-    "request": NotRequired[AgoraProposeParams_Request],  # An idempotency key for a tool call. The proposal is refused if the proposer has used the ID before, unless the call shows that history. Needs state-machine version 4.
+    "quorum": NotRequired[AgoraListItem_Quorum],  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
+    "request": NotRequired[GateUseParams_Request],  # An idempotency key for a tool call. The proposal is refused if the proposer has used the ID before, unless the call shows that history. Needs state-machine version 4.
     "startWithinMs": NotRequired[int],  # For a tool call: its approval lapses unless gate.start or gate.consume follows within so many milliseconds of the decision. Needs state-machine version 5.
     "timeoutMs": NotRequired[int],  # Time limit for voting, in milliseconds. A round that has not reached its quorum by then ends as timed-out.
     "vetoers": NotRequired[Sequence[str]],  # IDs of the principals that may veto the round, regardless of the votes.
     "voters": NotRequired[Sequence[str]],  # IDs of the voters. The proposer votes only if listed.
     "weights": NotRequired[Mapping[str, int]],  # Weight of each voter when yes and no are compared; 1 by default. The quorum counts each voter once.
 })
-AgoraProposeResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraProposeResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraProposeResult_Approval_ApproversItem_Passkey = TypedDict("AgoraProposeResult_Approval_ApproversItem_Passkey", {
-    "jwk": AgoraProposeResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraProposeResult_Approval_ApproversItem = TypedDict("AgoraProposeResult_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraProposeResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraProposeResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraProposeResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraProposeResult_Approval_Emergency_Passkey = TypedDict("AgoraProposeResult_Approval_Emergency_Passkey", {
-    "jwk": AgoraProposeResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraProposeResult_Approval_Emergency = TypedDict("AgoraProposeResult_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraProposeResult_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraProposeResult_Approval_Rule = TypedDict("AgoraProposeResult_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraProposeResult_Approval = TypedDict("AgoraProposeResult_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AgoraProposeResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AgoraProposeResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AgoraProposeResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AgoraProposeResult_Resolution_Emergency = TypedDict("AgoraProposeResult_Resolution_Emergency", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "choice": str,
-    "reason": NotRequired[str],
-})
-AgoraProposeResult_Resolution_Tally = TypedDict("AgoraProposeResult_Resolution_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraProposeResult_Resolution_Veto = TypedDict("AgoraProposeResult_Resolution_Veto", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "reason": NotRequired[str],
-})
-AgoraProposeResult_Resolution_Withdrawal = TypedDict("AgoraProposeResult_Resolution_Withdrawal", {
-    "agentId": NotRequired[str],
-    "reason": NotRequired[str],
-})
-AgoraProposeResult_Resolution = TypedDict("AgoraProposeResult_Resolution", {
-    "emergency": NotRequired[AgoraProposeResult_Resolution_Emergency],
-    "outcome": str,
-    "resolvedAt": int,
-    "tally": NotRequired[AgoraProposeResult_Resolution_Tally],
-    "veto": NotRequired[AgoraProposeResult_Resolution_Veto],
-    "withdrawal": NotRequired[AgoraProposeResult_Resolution_Withdrawal],
-})
-AgoraProposeResult_Rule = TypedDict("AgoraProposeResult_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraProposeResult_Tally = TypedDict("AgoraProposeResult_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraProposeResult = TypedDict("AgoraProposeResult", {
-    "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
-    "approval": NotRequired[AgoraProposeResult_Approval],
-    "decidable": bool,
-    "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
-    "proposerId": str,
-    "resolution": AgoraProposeResult_Resolution | None,
-    "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraProposeResult_Rule],  # The domain's rule under which the round was opened, if it has one.
-    "status": str,
-    "tally": AgoraProposeResult_Tally,
-})
-AgoraRevokeParams = TypedDict("AgoraRevokeParams", {
-    "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
-})
-AgoraRevokeResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraRevokeResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraRevokeResult_Approval_ApproversItem_Passkey = TypedDict("AgoraRevokeResult_Approval_ApproversItem_Passkey", {
-    "jwk": AgoraRevokeResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraRevokeResult_Approval_ApproversItem = TypedDict("AgoraRevokeResult_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraRevokeResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraRevokeResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraRevokeResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraRevokeResult_Approval_Emergency_Passkey = TypedDict("AgoraRevokeResult_Approval_Emergency_Passkey", {
-    "jwk": AgoraRevokeResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraRevokeResult_Approval_Emergency = TypedDict("AgoraRevokeResult_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraRevokeResult_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraRevokeResult_Approval_Rule = TypedDict("AgoraRevokeResult_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraRevokeResult_Approval = TypedDict("AgoraRevokeResult_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AgoraRevokeResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AgoraRevokeResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AgoraRevokeResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AgoraRevokeResult_Resolution_Emergency = TypedDict("AgoraRevokeResult_Resolution_Emergency", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "choice": str,
-    "reason": NotRequired[str],
-})
-AgoraRevokeResult_Resolution_Tally = TypedDict("AgoraRevokeResult_Resolution_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraRevokeResult_Resolution_Veto = TypedDict("AgoraRevokeResult_Resolution_Veto", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "reason": NotRequired[str],
-})
-AgoraRevokeResult_Resolution_Withdrawal = TypedDict("AgoraRevokeResult_Resolution_Withdrawal", {
-    "agentId": NotRequired[str],
-    "reason": NotRequired[str],
-})
-AgoraRevokeResult_Resolution = TypedDict("AgoraRevokeResult_Resolution", {
-    "emergency": NotRequired[AgoraRevokeResult_Resolution_Emergency],
-    "outcome": str,
-    "resolvedAt": int,
-    "tally": NotRequired[AgoraRevokeResult_Resolution_Tally],
-    "veto": NotRequired[AgoraRevokeResult_Resolution_Veto],
-    "withdrawal": NotRequired[AgoraRevokeResult_Resolution_Withdrawal],
-})
-AgoraRevokeResult_Rule = TypedDict("AgoraRevokeResult_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraRevokeResult_Tally = TypedDict("AgoraRevokeResult_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraRevokeResult = TypedDict("AgoraRevokeResult", {
-    "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
-    "approval": NotRequired[AgoraRevokeResult_Approval],
-    "decidable": bool,
-    "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
-    "proposerId": str,
-    "resolution": AgoraRevokeResult_Resolution | None,
-    "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraRevokeResult_Rule],  # The domain's rule under which the round was opened, if it has one.
-    "status": str,
-    "tally": AgoraRevokeResult_Tally,
-})
-AgoraVetoParams_Passkey = TypedDict("AgoraVetoParams_Passkey", {
-    "authenticator_data": str,  # As the browser gives it, in base64url without padding.
-    "client_data": str,  # clientDataJSON, likewise.
-    "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # Likewise.
-})
 AgoraVetoParams = TypedDict("AgoraVetoParams", {
     "passkey": NotRequired[AgoraVetoParams_Passkey],  # An assertion by your passkey. Required if the round's rule pins one for you.
     "reason": str,  # Say why; it must hold a character that can be seen.
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
-})
-AgoraVetoResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraVetoResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraVetoResult_Approval_ApproversItem_Passkey = TypedDict("AgoraVetoResult_Approval_ApproversItem_Passkey", {
-    "jwk": AgoraVetoResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraVetoResult_Approval_ApproversItem = TypedDict("AgoraVetoResult_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraVetoResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraVetoResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraVetoResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraVetoResult_Approval_Emergency_Passkey = TypedDict("AgoraVetoResult_Approval_Emergency_Passkey", {
-    "jwk": AgoraVetoResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraVetoResult_Approval_Emergency = TypedDict("AgoraVetoResult_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraVetoResult_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraVetoResult_Approval_Rule = TypedDict("AgoraVetoResult_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraVetoResult_Approval = TypedDict("AgoraVetoResult_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AgoraVetoResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AgoraVetoResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AgoraVetoResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AgoraVetoResult_Resolution_Emergency = TypedDict("AgoraVetoResult_Resolution_Emergency", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "choice": str,
-    "reason": NotRequired[str],
-})
-AgoraVetoResult_Resolution_Tally = TypedDict("AgoraVetoResult_Resolution_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraVetoResult_Resolution_Veto = TypedDict("AgoraVetoResult_Resolution_Veto", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "reason": NotRequired[str],
-})
-AgoraVetoResult_Resolution_Withdrawal = TypedDict("AgoraVetoResult_Resolution_Withdrawal", {
-    "agentId": NotRequired[str],
-    "reason": NotRequired[str],
-})
-AgoraVetoResult_Resolution = TypedDict("AgoraVetoResult_Resolution", {
-    "emergency": NotRequired[AgoraVetoResult_Resolution_Emergency],
-    "outcome": str,
-    "resolvedAt": int,
-    "tally": NotRequired[AgoraVetoResult_Resolution_Tally],
-    "veto": NotRequired[AgoraVetoResult_Resolution_Veto],
-    "withdrawal": NotRequired[AgoraVetoResult_Resolution_Withdrawal],
-})
-AgoraVetoResult_Rule = TypedDict("AgoraVetoResult_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraVetoResult_Tally = TypedDict("AgoraVetoResult_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraVetoResult = TypedDict("AgoraVetoResult", {
-    "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
-    "approval": NotRequired[AgoraVetoResult_Approval],
-    "decidable": bool,
-    "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
-    "proposerId": str,
-    "resolution": AgoraVetoResult_Resolution | None,
-    "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraVetoResult_Rule],  # The domain's rule under which the round was opened, if it has one.
-    "status": str,
-    "tally": AgoraVetoResult_Tally,
-})
-AgoraVoteParams_Passkey = TypedDict("AgoraVoteParams_Passkey", {
-    "authenticator_data": str,  # As the browser gives it, in base64url without padding.
-    "client_data": str,  # clientDataJSON, likewise.
-    "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # Likewise.
 })
 AgoraVoteParams = TypedDict("AgoraVoteParams", {
     "call_sha256": NotRequired[str],  # SHA-256 of the canonical JSON of the action that you have seen. The vote is refused if the round is about another. Needs state-machine version 4.
     "choice": Literal['yes', 'no', 'abstain'],
     "content_sha256": NotRequired[str],  # Likewise for the server, tool and arguments of a tool call.
     "emergency": NotRequired[bool],  # End the round alone, with yes and a reason. Only for the emergency members of the domain's rule. The round is not approved, and every member is told.
-    "passkey": NotRequired[AgoraVoteParams_Passkey],  # An assertion by one of your passkeys, which a rule can require with every yes, and with any vote of a pinned member. A yes that has one must name the call, and the round as PROPOSER/ID.
+    "passkey": NotRequired[AgoraVetoParams_Passkey],  # An assertion by one of your passkeys, which a rule can require with every yes, and with any vote of a pinned member. A yes that has one must name the call, and the round as PROPOSER/ID.
     "reason": NotRequired[str],  # Reason for the vote. For a no or an abstention, it is recorded in the dissent log.
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
-})
-AgoraVoteResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraVoteResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraVoteResult_Approval_ApproversItem_Passkey = TypedDict("AgoraVoteResult_Approval_ApproversItem_Passkey", {
-    "jwk": AgoraVoteResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraVoteResult_Approval_ApproversItem = TypedDict("AgoraVoteResult_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraVoteResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraVoteResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraVoteResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraVoteResult_Approval_Emergency_Passkey = TypedDict("AgoraVoteResult_Approval_Emergency_Passkey", {
-    "jwk": AgoraVoteResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraVoteResult_Approval_Emergency = TypedDict("AgoraVoteResult_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraVoteResult_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraVoteResult_Approval_Rule = TypedDict("AgoraVoteResult_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraVoteResult_Approval = TypedDict("AgoraVoteResult_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AgoraVoteResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AgoraVoteResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AgoraVoteResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AgoraVoteResult_Resolution_Emergency = TypedDict("AgoraVoteResult_Resolution_Emergency", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "choice": str,
-    "reason": NotRequired[str],
-})
-AgoraVoteResult_Resolution_Tally = TypedDict("AgoraVoteResult_Resolution_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraVoteResult_Resolution_Veto = TypedDict("AgoraVoteResult_Resolution_Veto", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "reason": NotRequired[str],
-})
-AgoraVoteResult_Resolution_Withdrawal = TypedDict("AgoraVoteResult_Resolution_Withdrawal", {
-    "agentId": NotRequired[str],
-    "reason": NotRequired[str],
-})
-AgoraVoteResult_Resolution = TypedDict("AgoraVoteResult_Resolution", {
-    "emergency": NotRequired[AgoraVoteResult_Resolution_Emergency],
-    "outcome": str,
-    "resolvedAt": int,
-    "tally": NotRequired[AgoraVoteResult_Resolution_Tally],
-    "veto": NotRequired[AgoraVoteResult_Resolution_Veto],
-    "withdrawal": NotRequired[AgoraVoteResult_Resolution_Withdrawal],
-})
-AgoraVoteResult_Rule = TypedDict("AgoraVoteResult_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraVoteResult_Tally = TypedDict("AgoraVoteResult_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraVoteResult = TypedDict("AgoraVoteResult", {
-    "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
-    "approval": NotRequired[AgoraVoteResult_Approval],
-    "decidable": bool,
-    "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
-    "proposerId": str,
-    "resolution": AgoraVoteResult_Resolution | None,
-    "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraVoteResult_Rule],  # The domain's rule under which the round was opened, if it has one.
-    "status": str,
-    "tally": AgoraVoteResult_Tally,
 })
 BounceAbortParams = TypedDict("BounceAbortParams", {
     "reason": str,  # Why; it stays on record.
     "run": str,  # The run's id.
 })
-BounceAbortResult_Turn = TypedDict("BounceAbortResult_Turn", {
+BounceListItem_Turn = TypedDict("BounceListItem_Turn", {
     "agent": str,
     "attempt": int,
     "call": int,
@@ -2177,7 +1051,15 @@ BounceAbortResult_Turn = TypedDict("BounceAbortResult_Turn", {
     "pass": int,
     "role": str,
 })
-BounceAbortResult = TypedDict("BounceAbortResult", {
+BounceAbortResult_Turn: TypeAlias = BounceListItem_Turn
+BounceGetResult_Turn: TypeAlias = BounceListItem_Turn
+BouncePassResult_Turn: TypeAlias = BounceListItem_Turn
+BounceStartResult_Turn: TypeAlias = BounceListItem_Turn
+BounceAcceptedData_Turn: TypeAlias = BounceListItem_Turn
+BounceEndedData_Turn: TypeAlias = BounceListItem_Turn
+BounceRejectedData_Turn: TypeAlias = BounceListItem_Turn
+BounceStartedData_Turn: TypeAlias = BounceListItem_Turn
+BounceListItem = TypedDict("BounceListItem", {
     "agents": list[str] | None,
     "authors": list[str] | None,  # The agents with an accepted answer. A run can converge before the second has had a turn.
     "calls": int,  # Number of answers so far, including rejected ones.
@@ -2191,83 +1073,75 @@ BounceAbortResult = TypedDict("BounceAbortResult", {
     "rules": NotRequired[int],  # 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document.
     "run": str,
     "starter": str,
-    "turn": NotRequired[BounceAbortResult_Turn],  # The current turn; absent once the run has ended.
+    "turn": NotRequired[BounceListItem_Turn],  # The current turn; absent once the run has ended.
 })
+BounceAbortResult: TypeAlias = BounceListItem
+BounceStartResult: TypeAlias = BounceListItem
+BounceAcceptedData: TypeAlias = BounceListItem
+BounceEndedData: TypeAlias = BounceListItem
+BounceRejectedData: TypeAlias = BounceListItem
+BounceStartedData: TypeAlias = BounceListItem
 BounceEntryParams = TypedDict("BounceEntryParams", {
     "call": int,  # The number of an answer, from 1; 0 is the start.
     "run": str,  # The run's id.
     "stale": NotRequired[bool],
 })
-BounceEntryResult_Result_After = TypedDict("BounceEntryResult_Result_After", {
+BouncePassResult_Result_Raw = TypedDict("BouncePassResult_Result_Raw", {
     "clarify": int,
     "contested": int,
     "custom": NotRequired[int],
 })
-BounceEntryResult_Result_Before = TypedDict("BounceEntryResult_Result_Before", {
-    "clarify": int,
-    "contested": int,
-    "custom": NotRequired[int],
-})
-BounceEntryResult_Result_Raw = TypedDict("BounceEntryResult_Result_Raw", {
-    "clarify": int,
-    "contested": int,
-    "custom": NotRequired[int],
-})
-BounceEntryResult_Result_ReportItem = TypedDict("BounceEntryResult_Result_ReportItem", {
+BounceEntryResult_Result_After: TypeAlias = BouncePassResult_Result_Raw
+BounceEntryResult_Result_Before: TypeAlias = BouncePassResult_Result_Raw
+BounceEntryResult_Result_Raw: TypeAlias = BouncePassResult_Result_Raw
+BouncePassResult_Result_After: TypeAlias = BouncePassResult_Result_Raw
+BouncePassResult_Result_Before: TypeAlias = BouncePassResult_Result_Raw
+BouncePassResult_Result_ReportItem = TypedDict("BouncePassResult_Result_ReportItem", {
     "chose": str,
     "marker": str,
     "tag": str,
     "why": str,
 })
-BounceEntryResult_Result_ViolationsItem = TypedDict("BounceEntryResult_Result_ViolationsItem", {
+BounceEntryResult_Result_ReportItem: TypeAlias = BouncePassResult_Result_ReportItem
+BouncePassResult_Result_WarningsItem = TypedDict("BouncePassResult_Result_WarningsItem", {
     "detail": NotRequired[str],
     "line": NotRequired[int],
     "marker": NotRequired[str],
     "type": str,
 })
-BounceEntryResult_Result_WarningsItem = TypedDict("BounceEntryResult_Result_WarningsItem", {
-    "detail": NotRequired[str],
-    "line": NotRequired[int],
-    "marker": NotRequired[str],
-    "type": str,
-})
-BounceEntryResult_Result = TypedDict("BounceEntryResult_Result", {
+BounceEntryResult_Result_ViolationsItem: TypeAlias = BouncePassResult_Result_WarningsItem
+BounceEntryResult_Result_WarningsItem: TypeAlias = BouncePassResult_Result_WarningsItem
+BouncePassResult_Result_ViolationsItem: TypeAlias = BouncePassResult_Result_WarningsItem
+BouncePassResult_Result = TypedDict("BouncePassResult_Result", {
     "accepted": bool,
     "added": int,
-    "after": BounceEntryResult_Result_After,
+    "after": BouncePassResult_Result_Raw,
     "agent": str,
     "attempt": int,
-    "before": BounceEntryResult_Result_Before,
+    "before": BouncePassResult_Result_Raw,
     "call": int,
     "completed": bool,
     "final": bool,
     "kept": int,
     "outcome": NotRequired[str],
     "pass": int,
-    "raw": BounceEntryResult_Result_Raw,
-    "report": NotRequired[list[BounceEntryResult_Result_ReportItem]],
+    "raw": BouncePassResult_Result_Raw,
+    "report": NotRequired[list[BouncePassResult_Result_ReportItem]],
     "resolved": int,
     "role": str,
-    "violations": NotRequired[list[BounceEntryResult_Result_ViolationsItem]],
-    "warnings": NotRequired[list[BounceEntryResult_Result_WarningsItem]],
+    "violations": NotRequired[list[BouncePassResult_Result_WarningsItem]],
+    "warnings": NotRequired[list[BouncePassResult_Result_WarningsItem]],
     "words": int,
 })
+BounceEntryResult_Result: TypeAlias = BouncePassResult_Result
 BounceEntryResult = TypedDict("BounceEntryResult", {
     "action": NotRequired[dict[str, Any]],  # The signed bounce.start or bounce.pass action.
-    "result": NotRequired[BounceEntryResult_Result],  # Result of checking the answer; absent for bounce.start.
+    "result": NotRequired[BouncePassResult_Result],  # Result of checking the answer; absent for bounce.start.
     "stamp_ms": int,
 })
 BounceGetParams = TypedDict("BounceGetParams", {
     "run": str,  # The run's id.
     "stale": NotRequired[bool],
-})
-BounceGetResult_Turn = TypedDict("BounceGetResult_Turn", {
-    "agent": str,
-    "attempt": int,
-    "call": int,
-    "final": bool,
-    "pass": int,
-    "role": str,
 })
 BounceGetResult = TypedDict("BounceGetResult", {
     "agents": list[str] | None,
@@ -2286,7 +1160,7 @@ BounceGetResult = TypedDict("BounceGetResult", {
     "rules": NotRequired[int],  # 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document.
     "run": str,
     "starter": str,
-    "turn": NotRequired[BounceGetResult_Turn],  # The current turn; absent once the run has ended.
+    "turn": NotRequired[BounceListItem_Turn],  # The current turn; absent once the run has ended.
 })
 BounceListParams = TypedDict("BounceListParams", {
     "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
@@ -2295,122 +1169,11 @@ BounceListParams = TypedDict("BounceListParams", {
     "text": NotRequired[str],  # Only those with all of these words, in any case, in the id, the parties or the document. A page may then be short or empty and still have a next.
     "stale": NotRequired[bool],
 })
-BounceListItem_Turn = TypedDict("BounceListItem_Turn", {
-    "agent": str,
-    "attempt": int,
-    "call": int,
-    "final": bool,
-    "pass": int,
-    "role": str,
-})
-BounceListItem = TypedDict("BounceListItem", {
-    "agents": list[str] | None,
-    "authors": list[str] | None,  # The agents with an accepted answer. A run can converge before the second has had a turn.
-    "calls": int,  # Number of answers so far, including rejected ones.
-    "deadline_ms": NotRequired[int],  # Deadline of the current turn, in Unix milliseconds.
-    "document_sha256": str,  # SHA-256 of the current document, which is the final one once the run has ended.
-    "outcome": NotRequired[Literal['converged', 'adjudicated', 'stuck', 'aborted']],
-    "passes": int,
-    "previous": str,  # SHA-256 of the last signed answer, or of the start. Each answer names the one before it.
-    "private": NotRequired[bool],
-    "reason": NotRequired[str],  # Why the run is stuck or was aborted.
-    "rules": NotRequired[int],  # 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document.
-    "run": str,
-    "starter": str,
-    "turn": NotRequired[BounceListItem_Turn],  # The current turn; absent once the run has ended.
-})
-BounceMovesParams = TypedDict("BounceMovesParams", {
-    "kid": NotRequired[str],  # Which of your keys would sign; the primary key by default.
-    "subject": str,  # The decision, named as in the inbox.
-    "stale": NotRequired[bool],
-})
-BounceMovesResult_BlockedItem = TypedDict("BounceMovesResult_BlockedItem", {
-    "code": str,
-    "fix": str,
-    "kind": str,
-    "message": str,
-})
-BounceMovesResult_MovesItem = TypedDict("BounceMovesResult_MovesItem", {
-    "choice": NotRequired[str],  # Which form of the action, such as yes or no.
-    "ends": NotRequired[bool],  # It would end the round, proposal or run. What you supply can change that.
-    "idle": NotRequired[bool],  # It would change nothing.
-    "kind": str,
-    "needs": NotRequired[list[str]],  # Fields of the body that you supply. Their content is judged when you send it.
-    "passkeys": NotRequired[list[str]],  # It needs an assertion by one of these passkeys.
-    "target": NotRequired[str],  # The argument, position or text that it is about.
-})
-BounceMovesResult = TypedDict("BounceMovesResult", {
-    "blocked": NotRequired[list[BounceMovesResult_BlockedItem]],  # Kinds of action that are refused because of this key or your passkeys.
-    "moves": list[BounceMovesResult_MovesItem] | None,
-    "partial": NotRequired[bool],  # The decision is too large to try every move, so some may be missing.
-})
 BouncePassParams = TypedDict("BouncePassParams", {
     "failure": NotRequired[str],  # Alternative to output: the reason why no output was produced.
     "output": NotRequired[str],  # The whole document after your pass, as the prompt describes it.
     "previous": str,  # From the pending request or from bounce.get. It binds the answer to the turn that you have read.
     "run": str,  # The run's id.
-})
-BouncePassResult_Result_After = TypedDict("BouncePassResult_Result_After", {
-    "clarify": int,
-    "contested": int,
-    "custom": NotRequired[int],
-})
-BouncePassResult_Result_Before = TypedDict("BouncePassResult_Result_Before", {
-    "clarify": int,
-    "contested": int,
-    "custom": NotRequired[int],
-})
-BouncePassResult_Result_Raw = TypedDict("BouncePassResult_Result_Raw", {
-    "clarify": int,
-    "contested": int,
-    "custom": NotRequired[int],
-})
-BouncePassResult_Result_ReportItem = TypedDict("BouncePassResult_Result_ReportItem", {
-    "chose": str,
-    "marker": str,
-    "tag": str,
-    "why": str,
-})
-BouncePassResult_Result_ViolationsItem = TypedDict("BouncePassResult_Result_ViolationsItem", {
-    "detail": NotRequired[str],
-    "line": NotRequired[int],
-    "marker": NotRequired[str],
-    "type": str,
-})
-BouncePassResult_Result_WarningsItem = TypedDict("BouncePassResult_Result_WarningsItem", {
-    "detail": NotRequired[str],
-    "line": NotRequired[int],
-    "marker": NotRequired[str],
-    "type": str,
-})
-BouncePassResult_Result = TypedDict("BouncePassResult_Result", {
-    "accepted": bool,
-    "added": int,
-    "after": BouncePassResult_Result_After,
-    "agent": str,
-    "attempt": int,
-    "before": BouncePassResult_Result_Before,
-    "call": int,
-    "completed": bool,
-    "final": bool,
-    "kept": int,
-    "outcome": NotRequired[str],
-    "pass": int,
-    "raw": BouncePassResult_Result_Raw,
-    "report": NotRequired[list[BouncePassResult_Result_ReportItem]],
-    "resolved": int,
-    "role": str,
-    "violations": NotRequired[list[BouncePassResult_Result_ViolationsItem]],
-    "warnings": NotRequired[list[BouncePassResult_Result_WarningsItem]],
-    "words": int,
-})
-BouncePassResult_Turn = TypedDict("BouncePassResult_Turn", {
-    "agent": str,
-    "attempt": int,
-    "call": int,
-    "final": bool,
-    "pass": int,
-    "role": str,
 })
 BouncePassResult = TypedDict("BouncePassResult", {
     "agents": list[str] | None,
@@ -2427,7 +1190,7 @@ BouncePassResult = TypedDict("BouncePassResult", {
     "rules": NotRequired[int],  # 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document.
     "run": str,
     "starter": str,
-    "turn": NotRequired[BouncePassResult_Turn],  # The current turn; absent once the run has ended.
+    "turn": NotRequired[BounceListItem_Turn],  # The current turn; absent once the run has ended.
 })
 BounceStartParams_LensesItem = TypedDict("BounceStartParams_LensesItem", {
     "instructions": NotRequired[str],
@@ -2445,432 +1208,11 @@ BounceStartParams = TypedDict("BounceStartParams", {
     "task": NotRequired[str],  # Purpose of the document, included in both agents' prompts.
     "turn_ms": NotRequired[int],  # Time limit for each answer in milliseconds; 24 hours by default. The run is aborted when it expires.
 })
-BounceStartResult_Turn = TypedDict("BounceStartResult_Turn", {
-    "agent": str,
-    "attempt": int,
-    "call": int,
-    "final": bool,
-    "pass": int,
-    "role": str,
-})
-BounceStartResult = TypedDict("BounceStartResult", {
-    "agents": list[str] | None,
-    "authors": list[str] | None,  # The agents with an accepted answer. A run can converge before the second has had a turn.
-    "calls": int,  # Number of answers so far, including rejected ones.
-    "deadline_ms": NotRequired[int],  # Deadline of the current turn, in Unix milliseconds.
-    "document_sha256": str,  # SHA-256 of the current document, which is the final one once the run has ended.
-    "outcome": NotRequired[Literal['converged', 'adjudicated', 'stuck', 'aborted']],
-    "passes": int,
-    "previous": str,  # SHA-256 of the last signed answer, or of the start. Each answer names the one before it.
-    "private": NotRequired[bool],
-    "reason": NotRequired[str],  # Why the run is stuck or was aborted.
-    "rules": NotRequired[int],  # 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document.
-    "run": str,
-    "starter": str,
-    "turn": NotRequired[BounceStartResult_Turn],  # The current turn; absent once the run has ended.
-})
 ClockReportParams = TypedDict("ClockReportParams", {
     "clock_ms": int,  # The voter's clock.
     "cluster_ms": int,  # Cluster time as the voter has seen it.
 })
-ClockReportResult = TypedDict("ClockReportResult", {
-    "clock_ms": int,  # The voter's clock.
-    "cluster_ms": int,  # Cluster time as the voter has seen it.
-})
-ClusterApproveParams = TypedDict("ClusterApproveParams", {
-    "change": str,  # Id of the change, from the response to its proposal or from membership.changes.
-    "unsigned": NotRequired[bool],  # When approving a removal: same meaning as unsigned in membership.remove.
-})
-ClusterApproveResult = TypedDict("ClusterApproveResult", {
-    "awaits": NotRequired[list[str]],
-    "change": str,
-    "done": bool,
-    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
-    "needed": int,
-    "operator": str,
-    "rejections": NotRequired[list[str]],  # Operators that have said no.
-    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
-    "waiting": NotRequired[list[str]],
-    "weight": int,
-})
-ClusterChangesParams = TypedDict("ClusterChangesParams", {
-    "stale": NotRequired[bool],
-})
-ClusterChangesResult_ChangesItem = TypedDict("ClusterChangesResult_ChangesItem", {
-    "approvals": list[str] | None,
-    "awaits": NotRequired[list[str]],
-    "body": NotRequired[Any],  # The body of the action that proposed it; absent for invite, remove and upgrade.
-    "by": NotRequired[str],  # The proposer; absent for invite, remove and upgrade.
-    "change": str,
-    "expires_ms": int,
-    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
-    "needed": int,
-    "operator": NotRequired[str],
-    "rejections": NotRequired[list[str]],  # Operators that have said no.
-    "replaces": NotRequired[str],  # For invite: the voter that is removed when the invited one takes its seat.
-    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
-    "subject": str,
-    "waiting": NotRequired[list[str]],
-    "weight": int,
-    "what": str,
-})
-ClusterChangesResult = TypedDict("ClusterChangesResult", {
-    "changes": list[ClusterChangesResult_ChangesItem] | None,
-})
-ClusterGenesisParams = TypedDict("ClusterGenesisParams", {
-    "stale": NotRequired[bool],
-})
-ClusterGenesisResult_Genesis_OperatorsItem_Jwk = TypedDict("ClusterGenesisResult_Genesis_OperatorsItem_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
-ClusterGenesisResult_Genesis_OperatorsItem = TypedDict("ClusterGenesisResult_Genesis_OperatorsItem", {
-    "id": str,
-    "jwk": ClusterGenesisResult_Genesis_OperatorsItem_Jwk,
-    "name": NotRequired[str],
-})
-ClusterGenesisResult_Genesis_Params = TypedDict("ClusterGenesisResult_Genesis_Params", {
-    "dump_every": int,
-    "id_future_ms": int,
-    "id_window_ms": int,
-    "max_principals_per_operator": int,
-})
-ClusterGenesisResult_Genesis_RestoresItem = TypedDict("ClusterGenesisResult_Genesis_RestoresItem", {
-    "cluster": str,
-    "epoch": int,
-    "root": str,
-    "seq": int,
-    "size": int,
-    "state": str,
-})
-ClusterGenesisResult_Genesis_SuccessionValue_RecordsItem = TypedDict("ClusterGenesisResult_Genesis_SuccessionValue_RecordsItem", {
-    "cluster": str,
-    "key": str,
-    "signature": str,
-})
-ClusterGenesisResult_Genesis_SuccessionValue = TypedDict("ClusterGenesisResult_Genesis_SuccessionValue", {
-    "records": NotRequired[list[ClusterGenesisResult_Genesis_SuccessionValue_RecordsItem]],
-})
-ClusterGenesisResult_Genesis_VotersItem = TypedDict("ClusterGenesisResult_Genesis_VotersItem", {
-    "addrs": NotRequired[list[str]],
-    "attest_key": str,
-    "node": str,
-    "operator": str,
-    "pbft_key": str,
-})
-ClusterGenesisResult_Genesis = TypedDict("ClusterGenesisResult_Genesis", {
-    "created_at": str,
-    "name": str,
-    "nonce": str,
-    "operators": list[ClusterGenesisResult_Genesis_OperatorsItem] | None,
-    "params": ClusterGenesisResult_Genesis_Params,
-    "restores": NotRequired[list[ClusterGenesisResult_Genesis_RestoresItem]],
-    "signatures": dict[str, str] | None,
-    "succession": NotRequired[dict[str, ClusterGenesisResult_Genesis_SuccessionValue]],
-    "v": int,
-    "voters": list[ClusterGenesisResult_Genesis_VotersItem] | None,
-})
-ClusterGenesisResult = TypedDict("ClusterGenesisResult", {
-    "genesis": ClusterGenesisResult_Genesis,
-    "hash": str,
-})
-ClusterGuiltParams = TypedDict("ClusterGuiltParams", {
-})
-ClusterGuiltResult_Item_Logs_Larger_Head = TypedDict("ClusterGuiltResult_Item_Logs_Larger_Head", {
-    "root": Any,
-    "size": int,
-})
-ClusterGuiltResult_Item_Logs_Larger_View = TypedDict("ClusterGuiltResult_Item_Logs_Larger_View", {
-    "epoch": int,
-    "generation": int,
-})
-ClusterGuiltResult_Item_Logs_Larger = TypedDict("ClusterGuiltResult_Item_Logs_Larger", {
-    "head": ClusterGuiltResult_Item_Logs_Larger_Head,
-    "kind": int,
-    "signature": Any,
-    "state": Any,
-    "view": ClusterGuiltResult_Item_Logs_Larger_View,
-    "voter": int,
-})
-ClusterGuiltResult_Item_Logs_Smaller_Head = TypedDict("ClusterGuiltResult_Item_Logs_Smaller_Head", {
-    "root": Any,
-    "size": int,
-})
-ClusterGuiltResult_Item_Logs_Smaller_View = TypedDict("ClusterGuiltResult_Item_Logs_Smaller_View", {
-    "epoch": int,
-    "generation": int,
-})
-ClusterGuiltResult_Item_Logs_Smaller = TypedDict("ClusterGuiltResult_Item_Logs_Smaller", {
-    "head": ClusterGuiltResult_Item_Logs_Smaller_Head,
-    "kind": int,
-    "signature": Any,
-    "state": Any,
-    "view": ClusterGuiltResult_Item_Logs_Smaller_View,
-    "voter": int,
-})
-ClusterGuiltResult_Item_Logs = TypedDict("ClusterGuiltResult_Item_Logs", {
-    "larger": ClusterGuiltResult_Item_Logs_Larger,
-    "proof": list[Any] | None,
-    "root": Any,
-    "smaller": ClusterGuiltResult_Item_Logs_Smaller,
-})
-ClusterGuiltResult_Item_Proof_A = TypedDict("ClusterGuiltResult_Item_Proof_A", {
-    "digest": Any,
-    "key": Any,
-    "phase": Any,
-    "prepared": NotRequired[int],
-    "proof": NotRequired[str],
-    "view": int,
-})
-ClusterGuiltResult_Item_Proof_B = TypedDict("ClusterGuiltResult_Item_Proof_B", {
-    "digest": Any,
-    "key": Any,
-    "phase": Any,
-    "prepared": NotRequired[int],
-    "proof": NotRequired[str],
-    "view": int,
-})
-ClusterGuiltResult_Item_Proof_Instance = TypedDict("ClusterGuiltResult_Item_Proof_Instance", {
-    "epoch": int,
-    "generation": int,
-    "genesis": str,
-    "id": str,
-    "protocol": str,
-    "purpose": str,
-})
-ClusterGuiltResult_Item_Proof_ProofA = TypedDict("ClusterGuiltResult_Item_Proof_ProofA", {
-    "hashes": list[Any] | None,
-    "signature": Any,
-    "signer": int,
-})
-ClusterGuiltResult_Item_Proof_ProofB = TypedDict("ClusterGuiltResult_Item_Proof_ProofB", {
-    "hashes": list[Any] | None,
-    "signature": Any,
-    "signer": int,
-})
-ClusterGuiltResult_Item_Proof = TypedDict("ClusterGuiltResult_Item_Proof", {
-    "a": ClusterGuiltResult_Item_Proof_A,
-    "b": ClusterGuiltResult_Item_Proof_B,
-    "instance": ClusterGuiltResult_Item_Proof_Instance,
-    "proof_a": ClusterGuiltResult_Item_Proof_ProofA,
-    "proof_b": ClusterGuiltResult_Item_Proof_ProofB,
-})
-ClusterGuiltResult_Item = TypedDict("ClusterGuiltResult_Item", {
-    "logs": NotRequired[ClusterGuiltResult_Item_Logs],
-    "node_id": str,
-    "proof": NotRequired[ClusterGuiltResult_Item_Proof],
-})
-ClusterGuiltResult: TypeAlias = list[ClusterGuiltResult_Item] | None
-ClusterInvitationsParams = TypedDict("ClusterInvitationsParams", {
-    "state": NotRequired[Literal['pending_approval', 'open', 'used', 'expired', 'withdrawn']],
-    "stale": NotRequired[bool],
-})
-ClusterInvitationsResult_InvitationsItem = TypedDict("ClusterInvitationsResult_InvitationsItem", {
-    "by": str,
-    "change": str,
-    "expires_ms": int,
-    "key": str,
-    "node": NotRequired[str],
-    "operator": str,
-    "peer": str,
-    "replaces": NotRequired[str],  # The voter whose seat the node takes.
-    "role": str,
-    "state": str,
-})
-ClusterInvitationsResult = TypedDict("ClusterInvitationsResult", {
-    "invitations": list[ClusterInvitationsResult_InvitationsItem] | None,
-})
-ClusterInviteParams = TypedDict("ClusterInviteParams", {
-    "expires_in_ms": int,  # how long it can be used, from when it is ordered; 7 days at most
-    "key": str,  # x of the invitation's public key
-    "operator": NotRequired[str],  # Operator that will own the node; by default the replaced voter's, or else the inviter.
-    "proof": NotRequired[str],  # Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first.
-    "replaces": NotRequired[str],  # A voter that is removed in the epoch in which the new one begins to vote.
-    "role": Literal['voter', 'observer'],
-})
-ClusterInviteResult = TypedDict("ClusterInviteResult", {
-    "by": str,
-    "change": str,
-    "expires_ms": int,
-    "key": str,
-    "node": NotRequired[str],
-    "operator": str,
-    "peer": str,
-    "replaces": NotRequired[str],  # The voter whose seat the node takes.
-    "role": str,
-    "state": str,
-})
-ClusterMembersParams = TypedDict("ClusterMembersParams", {
-    "stale": NotRequired[bool],
-})
-ClusterMembersResult_MembersItem = TypedDict("ClusterMembersResult_MembersItem", {
-    "addrs": NotRequired[list[str]],
-    "attest_key": str,
-    "node": str,
-    "operator": str,
-    "pbft_key": str,
-    "removal": NotRequired[str],
-    "removed_ms": NotRequired[int],
-    "role": str,
-    "since_ms": int,
-    "speaks": NotRequired[int],
-    "unconfirmed_for": NotRequired[str],  # The operator that the node was invited for, until that one confirms it; operator is then the inviter.
-})
-ClusterMembersResult_RemovedItem = TypedDict("ClusterMembersResult_RemovedItem", {
-    "addrs": NotRequired[list[str]],
-    "attest_key": str,
-    "node": str,
-    "operator": str,
-    "pbft_key": str,
-    "removal": NotRequired[str],
-    "removed_ms": NotRequired[int],
-    "role": str,
-    "since_ms": int,
-    "speaks": NotRequired[int],
-    "unconfirmed_for": NotRequired[str],  # The operator that the node was invited for, until that one confirms it; operator is then the inviter.
-})
-ClusterMembersResult = TypedDict("ClusterMembersResult", {
-    "epoch": int,
-    "f": int,
-    "fsm_version": int,
-    "genesis": str,
-    "members": list[ClusterMembersResult_MembersItem] | None,
-    "n": int,
-    "quorum": int,
-    "removed": list[ClusterMembersResult_RemovedItem] | None,
-})
-ClusterPeersParams = TypedDict("ClusterPeersParams", {
-})
-ClusterPeersResult_Item_ProblemsItem = TypedDict("ClusterPeersResult_Item_ProblemsItem", {
-    "code": str,
-    "fix": str,
-    "message": str,
-    "node": NotRequired[str],
-    "unready": bool,
-})
-ClusterPeersResult_Item_Says = TypedDict("ClusterPeersResult_Item_Says", {
-    "applied_index": int,
-    "clock_ahead_ms": NotRequired[int],
-    "disk_free_bytes": NotRequired[int],
-    "disk_full": NotRequired[bool],
-    "lag": int,
-    "role": str,
-    "version": NotRequired[str],
-})
-ClusterPeersResult_Item = TypedDict("ClusterPeersResult_Item", {
-    "addresses": list[str] | None,
-    "answers": bool,
-    "connected": bool,
-    "last_contact_ms": NotRequired[int],
-    "leader": bool,
-    "node_id": str,
-    "operator": NotRequired[str],
-    "problems": NotRequired[list[ClusterPeersResult_Item_ProblemsItem]],
-    "role": str,
-    "says": NotRequired[ClusterPeersResult_Item_Says],
-    "self": bool,
-    "unconfirmed_for": NotRequired[str],
-    "via": NotRequired[str],
-})
-ClusterPeersResult: TypeAlias = list[ClusterPeersResult_Item] | None
-ClusterRemoveParams = TypedDict("ClusterRemoveParams", {
-    "node": str,
-    "unsigned": NotRequired[bool],  # Remove a voter even if too few voters are signing the log; a quorum of operators must ask for this. Attestation then stops, and no node can join.
-})
-ClusterRemoveResult = TypedDict("ClusterRemoveResult", {
-    "change": str,
-    "done": bool,
-    "needed": int,
-    "node": str,
-    "weight": int,
-})
-ClusterStatusParams = TypedDict("ClusterStatusParams", {
-})
-ClusterStatusResult_Attested_LastReset = TypedDict("ClusterStatusResult_Attested_LastReset", {
-    "at_ms": int,
-    "ground": str,
-    "leader": NotRequired[str],
-})
-ClusterStatusResult_Attested = TypedDict("ClusterStatusResult_Attested", {
-    "epoch": int,
-    "generation": int,
-    "lag_ms": int,
-    "last_reset": NotRequired[ClusterStatusResult_Attested_LastReset],
-    "resets": int,
-    "root": str,
-    "size": int,
-})
-ClusterStatusResult_BrokenLinksItem = TypedDict("ClusterStatusResult_BrokenLinksItem", {
-    "a": str,
-    "b": str,
-    "via": NotRequired[str],
-})
-ClusterStatusResult_CopiedItem = TypedDict("ClusterStatusResult_CopiedItem", {
-    "last_ms": int,
-    "node_id": str,
-    "since_ms": int,
-})
-ClusterStatusResult_CutOffItem = TypedDict("ClusterStatusResult_CutOffItem", {
-    "node_id": str,
-    "reason": str,
-    "until_ms": int,
-})
-ClusterStatusResult_DecisionLog = TypedDict("ClusterStatusResult_DecisionLog", {
-    "root": str,
-    "size": int,
-})
-ClusterStatusResult_ProblemsItem = TypedDict("ClusterStatusResult_ProblemsItem", {
-    "code": str,
-    "fix": str,
-    "message": str,
-    "node": NotRequired[str],
-    "unready": bool,
-})
-ClusterStatusResult_UnconfirmedItem = TypedDict("ClusterStatusResult_UnconfirmedItem", {
-    "invited_by": str,
-    "inviter_runs": int,
-    "node_id": str,
-    "operator": str,
-})
-ClusterStatusResult_WarningsItem = TypedDict("ClusterStatusResult_WarningsItem", {
-    "code": str,
-    "fix": str,
-    "message": str,
-    "node": NotRequired[str],
-    "unready": bool,
-})
-ClusterStatusResult = TypedDict("ClusterStatusResult", {
-    "applied_index": int,
-    "attested": NotRequired[ClusterStatusResult_Attested],
-    "broken_links": NotRequired[list[ClusterStatusResult_BrokenLinksItem]],
-    "byzantine_tolerance": int,
-    "clock_ahead_ms": NotRequired[int],
-    "cluster_id": str,
-    "copied": NotRequired[list[ClusterStatusResult_CopiedItem]],
-    "cut_off": NotRequired[list[ClusterStatusResult_CutOffItem]],
-    "damaged": NotRequired[str],
-    "decision_log": ClusterStatusResult_DecisionLog,
-    "disk_free_bytes": NotRequired[int],
-    "disk_full": NotRequired[bool],
-    "diverged": NotRequired[list[str]],
-    "epoch": int,
-    "generation": int,
-    "guilty": NotRequired[list[str]],
-    "leader": str,
-    "may_fail": NotRequired[int],
-    "node_id": str,
-    "problems": NotRequired[list[ClusterStatusResult_ProblemsItem]],
-    "ready": bool,
-    "role": str,
-    "term": int,
-    "unconfirmed": NotRequired[list[ClusterStatusResult_UnconfirmedItem]],
-    "unready": NotRequired[str],
-    "version": NotRequired[str],
-    "voters": list[str] | None,
-    "warnings": NotRequired[list[ClusterStatusResult_WarningsItem]],
-})
+ClockReportResult: TypeAlias = ClockReportParams
 CoalitionAdmitParams = TypedDict("CoalitionAdmitParams", {
     "coalition": str,
     "code": NotRequired[str],  # Public key (JWK x) of a new short code, which replaces the current code.
@@ -2878,19 +1220,40 @@ CoalitionAdmitParams = TypedDict("CoalitionAdmitParams", {
     "roles": NotRequired[Sequence[str]],  # Roles that participants admitted from now on may take; initially any.
     "seats": NotRequired[int],  # Number of participants that the code admits; 0 disables the current code.
 })
-CoalitionAdmitResult = TypedDict("CoalitionAdmitResult", {
+NodeGuiltParams = TypedDict("NodeGuiltParams", {
 })
+CoalitionAdmitResult: TypeAlias = NodeGuiltParams
+CoalitionConfirmResult: TypeAlias = NodeGuiltParams
+CoalitionDeliveredResult: TypeAlias = NodeGuiltParams
+CoalitionInviteResult: TypeAlias = NodeGuiltParams
+CoalitionKnockResult: TypeAlias = NodeGuiltParams
+CoalitionOpenRoomResult: TypeAlias = NodeGuiltParams
+CoalitionRedactResult: TypeAlias = NodeGuiltParams
+CoalitionReissueSeatResult: TypeAlias = NodeGuiltParams
+CoalitionReleaseSeatResult: TypeAlias = NodeGuiltParams
+CoalitionRemoveSeatResult: TypeAlias = NodeGuiltParams
+CoalitionRenewParams: TypeAlias = NodeGuiltParams
+CoalitionRenewResult: TypeAlias = NodeGuiltParams
+CoalitionReplaceCodeResult: TypeAlias = NodeGuiltParams
+CoalitionRespondResult: TypeAlias = NodeGuiltParams
+CoalitionSeatKeyResult: TypeAlias = NodeGuiltParams
+CoalitionServeResult: TypeAlias = NodeGuiltParams
+CoalitionStoreVaultResult: TypeAlias = NodeGuiltParams
+MembershipReadyParams: TypeAlias = NodeGuiltParams
+MembershipRestateParams: TypeAlias = NodeGuiltParams
+NodePeersParams: TypeAlias = NodeGuiltParams
+NodeStatusParams: TypeAlias = NodeGuiltParams
+RpcDiscoverParams: TypeAlias = NodeGuiltParams
 CoalitionConfirmParams = TypedDict("CoalitionConfirmParams", {
     "key": str,  # x of the host's public key
     "offer": NotRequired[str],  # ID of the coalition.serve action that proposed the key; omitted for a key already in use.
-})
-CoalitionConfirmResult = TypedDict("CoalitionConfirmResult", {
 })
 CoalitionCreateParams_InvitationsItem = TypedDict("CoalitionCreateParams_InvitationsItem", {
     "key": str,  # x of the invitation's public key
     "participant": str,
     "roles": NotRequired[Sequence[str]],  # Roles that the participant may take; any by default.
 })
+CoalitionInviteParams_InvitationsItem: TypeAlias = CoalitionCreateParams_InvitationsItem
 CoalitionCreateParams = TypedDict("CoalitionCreateParams", {
     "charter": Mapping[str, Any],  # A charter without revision and created_at. At most 65536 bytes.
     "invitations": NotRequired[Sequence[CoalitionCreateParams_InvitationsItem]],
@@ -2909,14 +1272,14 @@ CoalitionDeliveredParams_CursorsItem = TypedDict("CoalitionDeliveredParams_Curso
 CoalitionDeliveredParams = TypedDict("CoalitionDeliveredParams", {
     "cursors": Sequence[CoalitionDeliveredParams_CursorsItem],
 })
-CoalitionDeliveredResult = TypedDict("CoalitionDeliveredResult", {
-})
 CoalitionEnrollParams_Scope = TypedDict("CoalitionEnrollParams_Scope", {
     "audience": Literal['coalition', 'roles', 'participants', 'self', 'host'],
     "participants": NotRequired[Sequence[str]],
     "redact": NotRequired[Sequence[str]],  # Paths of members that only the host and the Steward see.
     "roles": NotRequired[Sequence[str]],
 })
+CoalitionOriginateParams_Scope: TypeAlias = CoalitionEnrollParams_Scope
+CoalitionRoomStepParams_Originate_Scope: TypeAlias = CoalitionEnrollParams_Scope
 CoalitionEnrollParams = TypedDict("CoalitionEnrollParams", {
     "coalition": str,
     "key": str,  # x of the invitation's public key
@@ -2930,6 +1293,9 @@ CoalitionEnrollResult = TypedDict("CoalitionEnrollResult", {
     "coalition": str,
     "participant": str,
 })
+CoalitionRedeemResult: TypeAlias = CoalitionEnrollResult
+CoalitionRedeemHostedResult: TypeAlias = CoalitionEnrollResult
+CoalitionRemoveSeatParams: TypeAlias = CoalitionEnrollResult
 CoalitionGetParams = TypedDict("CoalitionGetParams", {
     "coalition": str,
     "stale": NotRequired[bool],
@@ -2984,23 +1350,15 @@ CoalitionInstallPackResult = TypedDict("CoalitionInstallPackResult", {
     "roles": list[str] | None,
     "version": str,
 })
-CoalitionInviteParams_InvitationsItem = TypedDict("CoalitionInviteParams_InvitationsItem", {
-    "key": str,  # x of the invitation's public key
-    "participant": str,
-    "roles": NotRequired[Sequence[str]],  # Roles that the participant may take; any by default.
-})
+CoalitionPacksResult_PacksItem: TypeAlias = CoalitionInstallPackResult
 CoalitionInviteParams = TypedDict("CoalitionInviteParams", {
     "coalition": str,
-    "invitations": Sequence[CoalitionInviteParams_InvitationsItem],
-})
-CoalitionInviteResult = TypedDict("CoalitionInviteResult", {
+    "invitations": Sequence[CoalitionCreateParams_InvitationsItem],
 })
 CoalitionKnockParams = TypedDict("CoalitionKnockParams", {
     "coalition": str,
     "key": str,  # x of a key that only the requesting client holds.
     "name": str,  # What the opener is shown.
-})
-CoalitionKnockResult = TypedDict("CoalitionKnockResult", {
 })
 CoalitionListParams = TypedDict("CoalitionListParams", {
     "after": NotRequired[str],  # Pagination cursor: list the Coalitions after this ID.
@@ -3046,49 +1404,44 @@ CoalitionOpenRoomParams = TypedDict("CoalitionOpenRoomParams", {
     "settings": Mapping[str, Any],  # The room's seats and time slots. At most 32768 bytes.
     "standing": NotRequired[bool],  # It is the cluster's one standing room.
 })
-CoalitionOpenRoomResult = TypedDict("CoalitionOpenRoomResult", {
-})
-CoalitionOriginateParams_Scope = TypedDict("CoalitionOriginateParams_Scope", {
-    "audience": Literal['coalition', 'roles', 'participants', 'self', 'host'],
-    "participants": NotRequired[Sequence[str]],
-    "redact": NotRequired[Sequence[str]],  # Paths of members that only the host and the Steward see.
-    "roles": NotRequired[Sequence[str]],
-})
 CoalitionOriginateParams = TypedDict("CoalitionOriginateParams", {
     "coalition": str,
     "payload": Mapping[str, Any],  # Ids, revisions and created_at may be left out: the host gives them. At most 262144 bytes.
-    "scope": NotRequired[CoalitionOriginateParams_Scope],  # Who may see the message. By default: all members for a charter, tool or dissolution; otherwise those who see all its sources and tasks, or only the host if it has none.
+    "scope": NotRequired[CoalitionEnrollParams_Scope],  # Who may see the message. By default: all members for a charter, tool or dissolution; otherwise those who see all its sources and tasks, or only the host if it has none.
     "sources": NotRequired[Sequence[str]],  # IDs of the events that the message derives from.
     "type": Literal['coalition.charter', 'coalition.need', 'coalition.query', 'coalition.propose', 'coalition.tension', 'coalition.dissolve', 'coalition.tool'],
 })
+CoalitionRoomStepParams_Originate: TypeAlias = CoalitionOriginateParams
 CoalitionOriginateResult = TypedDict("CoalitionOriginateResult", {
     "event": str,
 })
-CoalitionPacksParams = TypedDict("CoalitionPacksParams", {
+CoalitionQuarantineResult: TypeAlias = CoalitionOriginateResult
+WebhookKeysParams = TypedDict("WebhookKeysParams", {
     "stale": NotRequired[bool],
 })
-CoalitionPacksResult_PacksItem = TypedDict("CoalitionPacksResult_PacksItem", {
-    "at_ms": int,
-    "by": str,
-    "hash": str,
-    "name": str,
-    "roles": list[str] | None,
-    "version": str,
-})
+CoalitionPacksParams: TypeAlias = WebhookKeysParams
+MembershipChangesParams: TypeAlias = WebhookKeysParams
+MembershipGenesisParams: TypeAlias = WebhookKeysParams
+MembershipMembersParams: TypeAlias = WebhookKeysParams
+MembershipOperatorsParams: TypeAlias = WebhookKeysParams
+RegistrySharedParams: TypeAlias = WebhookKeysParams
+RegistryWantedParams: TypeAlias = WebhookKeysParams
 CoalitionPacksResult = TypedDict("CoalitionPacksResult", {
-    "packs": list[CoalitionPacksResult_PacksItem] | None,
+    "packs": list[CoalitionInstallPackResult] | None,
 })
 CoalitionPlanParams_Fairness = TypedDict("CoalitionPlanParams_Fairness", {
     "max_ratio": NotRequired[float],  # The most hours per share unit that anybody carries; 0 for no bound.
     "minute_value": NotRequired[int],  # What a minute is worth in minor units of money; 1 by default.
     "weight": NotRequired[float],  # What an hour per share unit adds to a cost.
 })
+CoalitionRoomStepParams_Plan_Fairness: TypeAlias = CoalitionPlanParams_Fairness
 CoalitionPlanParams = TypedDict("CoalitionPlanParams", {
     "coalition": str,
     "decision_ms": int,  # How long the deciders have.
     "fairness": NotRequired[CoalitionPlanParams_Fairness],  # Ignored if the bound pack has a strategy.
     "tasks": NotRequired[Sequence[str]],  # Tasks to plan; by default the first 100 that can be planned.
 })
+CoalitionRoomStepParams_Plan: TypeAlias = CoalitionPlanParams
 CoalitionPlanResult = TypedDict("CoalitionPlanResult", {
     "event": str,
     "left_out": dict[str, str] | None,
@@ -3099,17 +1452,12 @@ CoalitionQuarantineParams = TypedDict("CoalitionQuarantineParams", {
     "reason": NotRequired[str],  # All members see it.
     "release": NotRequired[bool],  # End the quarantine.
 })
-CoalitionQuarantineResult = TypedDict("CoalitionQuarantineResult", {
-    "event": str,
-})
 CoalitionRedactParams = TypedDict("CoalitionRedactParams", {
     "coalition": str,
     "digest": str,  # Of the message.
     "node": str,  # Which node holds it.
     "participant": str,  # The sender of the message.
     "redact": Sequence[str],  # Paths that the Steward hides, sorted.
-})
-CoalitionRedactResult = TypedDict("CoalitionRedactResult", {
 })
 CoalitionRedeemParams = TypedDict("CoalitionRedeemParams", {
     "card": Mapping[str, Any],  # At most 65536 bytes.
@@ -3118,26 +1466,12 @@ CoalitionRedeemParams = TypedDict("CoalitionRedeemParams", {
     "proof": str,  # By the invitation's key, over {card, card_url, cluster, token}.
     "token": str,  # Hash of the bearer token that the participant gets.
 })
-CoalitionRedeemResult = TypedDict("CoalitionRedeemResult", {
-    "coalition": str,
-    "participant": str,
-})
-CoalitionRedeemHostedParams_Redeem = TypedDict("CoalitionRedeemHostedParams_Redeem", {
-    "card": Mapping[str, Any],  # At most 65536 bytes.
-    "card_url": str,
-    "invitation": str,
-    "proof": str,  # By the invitation's key, over {card, card_url, cluster, token}.
-    "token": str,  # Hash of the bearer token that the participant gets.
-})
+CoalitionRedeemHostedParams_Redeem: TypeAlias = CoalitionRedeemParams
 CoalitionRedeemHostedParams = TypedDict("CoalitionRedeemHostedParams", {
     "keys": str,  # The agent key and the owner key, encrypted.
-    "redeem": CoalitionRedeemHostedParams_Redeem,
+    "redeem": CoalitionRedeemParams,
     "seat_key": str,  # Hash of the key that encrypts the seat.
     "viewer": str,  # ID of the viewer token.
-})
-CoalitionRedeemHostedResult = TypedDict("CoalitionRedeemHostedResult", {
-    "coalition": str,
-    "participant": str,
 })
 CoalitionReissueSeatParams = TypedDict("CoalitionReissueSeatParams", {
     "coalition": str,
@@ -3148,23 +1482,9 @@ CoalitionReissueSeatParams = TypedDict("CoalitionReissueSeatParams", {
     "vault": str,  # The vault, encrypted for the new viewer.
     "viewer": str,  # ID of the new viewer token.
 })
-CoalitionReissueSeatResult = TypedDict("CoalitionReissueSeatResult", {
-})
 CoalitionReleaseSeatParams = TypedDict("CoalitionReleaseSeatParams", {
     "coalition": str,
     "viewer": str,  # ID of the viewer token.
-})
-CoalitionReleaseSeatResult = TypedDict("CoalitionReleaseSeatResult", {
-})
-CoalitionRemoveSeatParams = TypedDict("CoalitionRemoveSeatParams", {
-    "coalition": str,
-    "participant": str,
-})
-CoalitionRemoveSeatResult = TypedDict("CoalitionRemoveSeatResult", {
-})
-CoalitionRenewParams = TypedDict("CoalitionRenewParams", {
-})
-CoalitionRenewResult = TypedDict("CoalitionRenewResult", {
 })
 CoalitionReplaceCodeParams = TypedDict("CoalitionReplaceCodeParams", {
     "coalition": str,
@@ -3174,44 +1494,16 @@ CoalitionReplaceCodeParams = TypedDict("CoalitionReplaceCodeParams", {
     "seats": int,  # How many it admits.
     "secrets": str,  # The room's secrets with the new code, encrypted.
 })
-CoalitionReplaceCodeResult = TypedDict("CoalitionReplaceCodeResult", {
-})
 CoalitionRespondParams = TypedDict("CoalitionRespondParams", {
     "coalition": str,
     "knock": str,
     "yes": bool,
 })
-CoalitionRespondResult = TypedDict("CoalitionRespondResult", {
-})
-CoalitionRoomStepParams_Originate_Scope = TypedDict("CoalitionRoomStepParams_Originate_Scope", {
-    "audience": Literal['coalition', 'roles', 'participants', 'self', 'host'],
-    "participants": NotRequired[Sequence[str]],
-    "redact": NotRequired[Sequence[str]],  # Paths of members that only the host and the Steward see.
-    "roles": NotRequired[Sequence[str]],
-})
-CoalitionRoomStepParams_Originate = TypedDict("CoalitionRoomStepParams_Originate", {
-    "coalition": str,
-    "payload": Mapping[str, Any],  # Ids, revisions and created_at may be left out: the host gives them. At most 262144 bytes.
-    "scope": NotRequired[CoalitionRoomStepParams_Originate_Scope],  # Who may see the message. By default: all members for a charter, tool or dissolution; otherwise those who see all its sources and tasks, or only the host if it has none.
-    "sources": NotRequired[Sequence[str]],  # IDs of the events that the message derives from.
-    "type": Literal['coalition.charter', 'coalition.need', 'coalition.query', 'coalition.propose', 'coalition.tension', 'coalition.dissolve', 'coalition.tool'],
-})
-CoalitionRoomStepParams_Plan_Fairness = TypedDict("CoalitionRoomStepParams_Plan_Fairness", {
-    "max_ratio": NotRequired[float],  # The most hours per share unit that anybody carries; 0 for no bound.
-    "minute_value": NotRequired[int],  # What a minute is worth in minor units of money; 1 by default.
-    "weight": NotRequired[float],  # What an hour per share unit adds to a cost.
-})
-CoalitionRoomStepParams_Plan = TypedDict("CoalitionRoomStepParams_Plan", {
-    "coalition": str,
-    "decision_ms": int,  # How long the deciders have.
-    "fairness": NotRequired[CoalitionRoomStepParams_Plan_Fairness],  # Ignored if the bound pack has a strategy.
-    "tasks": NotRequired[Sequence[str]],  # Tasks to plan; by default the first 100 that can be planned.
-})
 CoalitionRoomStepParams = TypedDict("CoalitionRoomStepParams", {
     "coalition": str,
     "key": str,  # Names the step.
-    "originate": NotRequired[CoalitionRoomStepParams_Originate],
-    "plan": NotRequired[CoalitionRoomStepParams_Plan],
+    "originate": NotRequired[CoalitionOriginateParams],
+    "plan": NotRequired[CoalitionPlanParams],
 })
 CoalitionRoomStepResult = TypedDict("CoalitionRoomStepResult", {
     "event": NotRequired[str],
@@ -3220,8 +1512,6 @@ CoalitionRoomStepResult = TypedDict("CoalitionRoomStepResult", {
 CoalitionSeatKeyParams = TypedDict("CoalitionSeatKeyParams", {
     "coalition": str,
     "hash": str,  # Hash of the key, which never enters the log.
-})
-CoalitionSeatKeyResult = TypedDict("CoalitionSeatKeyResult", {
 })
 CoalitionServeParams_SealedItem = TypedDict("CoalitionServeParams_SealedItem", {
     "box": str,
@@ -3233,14 +1523,13 @@ CoalitionServeParams = TypedDict("CoalitionServeParams", {
     "key": str,  # x of the host's public key
     "sealed": Sequence[CoalitionServeParams_SealedItem],  # the private key, for each voter
 })
-CoalitionServeResult = TypedDict("CoalitionServeResult", {
-})
 CoalitionSignParams_Verdict = TypedDict("CoalitionSignParams_Verdict", {
     "action": Literal['allow', 'redact', 'escalate', 'block'],
     "explain": NotRequired[str],  # For the sender.
     "policy_id": NotRequired[str],  # The policy that decided; none allows.
     "redact": NotRequired[Sequence[str]],  # Paths to add to scope.redact, sorted.
 })
+CoalitionSubmitParams_EnvelopesItem_Verdict: TypeAlias = CoalitionSignParams_Verdict
 CoalitionSignParams = TypedDict("CoalitionSignParams", {
     "coalition": str,
     "event": str,
@@ -3282,33 +1571,20 @@ CoalitionStoreVaultParams = TypedDict("CoalitionStoreVaultParams", {
     "vault": str,  # All values of the vault, encrypted.
     "viewer": str,  # ID of the viewer token.
 })
-CoalitionStoreVaultResult = TypedDict("CoalitionStoreVaultResult", {
-})
 CoalitionSubmitParams_EnvelopesItem_Agent = TypedDict("CoalitionSubmitParams_EnvelopesItem_Agent", {
     "crv": Literal['Ed25519'],
     "kid": str,
     "kty": Literal['OKP'],
     "x": str,
 })
-CoalitionSubmitParams_EnvelopesItem_Owner = TypedDict("CoalitionSubmitParams_EnvelopesItem_Owner", {
-    "crv": Literal['Ed25519'],
-    "kid": str,
-    "kty": Literal['OKP'],
-    "x": str,
-})
-CoalitionSubmitParams_EnvelopesItem_Verdict = TypedDict("CoalitionSubmitParams_EnvelopesItem_Verdict", {
-    "action": Literal['allow', 'redact', 'escalate', 'block'],
-    "explain": NotRequired[str],  # For the sender.
-    "policy_id": NotRequired[str],  # The policy that decided; none allows.
-    "redact": NotRequired[Sequence[str]],  # Paths to add to scope.redact, sorted.
-})
+CoalitionSubmitParams_EnvelopesItem_Owner: TypeAlias = CoalitionSubmitParams_EnvelopesItem_Agent
 CoalitionSubmitParams_EnvelopesItem = TypedDict("CoalitionSubmitParams_EnvelopesItem", {
     "agent": NotRequired[CoalitionSubmitParams_EnvelopesItem_Agent],
     "coalition": str,
     "envelope": Mapping[str, Any],
-    "owner": NotRequired[CoalitionSubmitParams_EnvelopesItem_Owner],
+    "owner": NotRequired[CoalitionSubmitParams_EnvelopesItem_Agent],
     "participant": str,  # The participant whose connection delivered the envelope.
-    "verdict": NotRequired[CoalitionSubmitParams_EnvelopesItem_Verdict],
+    "verdict": NotRequired[CoalitionSignParams_Verdict],
 })
 CoalitionSubmitParams = TypedDict("CoalitionSubmitParams", {
     "envelopes": Sequence[CoalitionSubmitParams_EnvelopesItem],
@@ -3329,7 +1605,8 @@ CoalitionSubmitResult = TypedDict("CoalitionSubmitResult", {
 DeliberaticAmendParams = TypedDict("DeliberaticAmendParams", {
     "text": str,  # The YAML file, to the byte (deliberd help reference/constitution). At most 32768 bytes.
 })
-DeliberaticAmendResult_TextsItem = TypedDict("DeliberaticAmendResult_TextsItem", {
+DeliberaticRatifyParams: TypeAlias = DeliberaticAmendParams
+DeliberaticAmendmentSuggestedData = TypedDict("DeliberaticAmendmentSuggestedData", {
     "at_ms": int,
     "author": str,
     "hash": str,
@@ -3337,7 +1614,10 @@ DeliberaticAmendResult_TextsItem = TypedDict("DeliberaticAmendResult_TextsItem",
     "version": int,
     "votes": list[str] | None,
 })
-DeliberaticAmendResult = TypedDict("DeliberaticAmendResult", {
+DeliberaticAmendResult_TextsItem: TypeAlias = DeliberaticAmendmentSuggestedData
+DeliberaticConstitutionResult_Vote_TextsItem: TypeAlias = DeliberaticAmendmentSuggestedData
+DeliberaticVoteResult_TextsItem: TypeAlias = DeliberaticAmendmentSuggestedData
+DeliberaticVoteResult = TypedDict("DeliberaticVoteResult", {
     "cooldown_ms": int,
     "deadline_ms": int,
     "needed": int,
@@ -3345,78 +1625,16 @@ DeliberaticAmendResult = TypedDict("DeliberaticAmendResult", {
     "opened_ms": int,
     "process": str,
     "result": NotRequired[str],  # Result of the vote; absent until it has ended.
-    "texts": list[DeliberaticAmendResult_TextsItem] | None,
+    "texts": list[DeliberaticAmendmentSuggestedData] | None,
     "version": int,
 })
+DeliberaticAmendResult: TypeAlias = DeliberaticVoteResult
+DeliberaticConstitutionResult_Vote: TypeAlias = DeliberaticVoteResult
 DeliberaticCertifyParams = TypedDict("DeliberaticCertifyParams", {
     "certificate": Mapping[str, Any],  # What the PBFT instance of the round's freeze gave.
     "round": str,  # The round's id.
 })
-DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticCertifyResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticCertifyResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticCertifyResult_Verdict_Approval_Emergency = TypedDict("DeliberaticCertifyResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticCertifyResult_Verdict_Approval_Rule = TypedDict("DeliberaticCertifyResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticCertifyResult_Verdict_Approval = TypedDict("DeliberaticCertifyResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticCertifyResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticCertifyResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticCertifyResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticCertifyResult_Verdict_Asked = TypedDict("DeliberaticCertifyResult_Verdict_Asked", {
+DeliberaticDecidedData_Asked = TypedDict("DeliberaticDecidedData_Asked", {
     "domain": NotRequired[str],
     "opener": str,
     "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
@@ -3425,7 +1643,24 @@ DeliberaticCertifyResult_Verdict_Asked = TypedDict("DeliberaticCertifyResult_Ver
     "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
     "title": str,
 })
-DeliberaticCertifyResult_Verdict_Certificate = TypedDict("DeliberaticCertifyResult_Verdict_Certificate", {
+DeliberaticCertifyResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticChallengeResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticCheckResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticConfirmResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticDeclineResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticDoneResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticEvidenceResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticGetResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticMeasureResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticOpenResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticOutcomeResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticPositionResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticRelateResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticResolveResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticReviewResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticSupportResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticWithdrawResult_Verdict_Asked: TypeAlias = DeliberaticDecidedData_Asked
+DeliberaticDecidedData_Certificate = TypedDict("DeliberaticDecidedData_Certificate", {
     "epoch": int,
     "generation": int,
     "signers": int,
@@ -3433,86 +1668,265 @@ DeliberaticCertifyResult_Verdict_Certificate = TypedDict("DeliberaticCertifyResu
     "view": int,
     "voters": int,
 })
-DeliberaticCertifyResult_Verdict_Confirmations = TypedDict("DeliberaticCertifyResult_Verdict_Confirmations", {
+DeliberaticCertifyResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticChallengeResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticCheckResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticConfirmResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticDeclineResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticDoneResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticEvidenceResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticGetResult_State_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticGetResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticMeasureResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticOpenResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticOutcomeResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticPositionResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticRelateResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticResolveResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticReviewResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticSupportResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticWithdrawResult_Verdict_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticCertifiedData_Certificate: TypeAlias = DeliberaticDecidedData_Certificate
+DeliberaticConfirmedData_Count = TypedDict("DeliberaticConfirmedData_Count", {
     "accepts": int,
     "declined": NotRequired[int],
     "participants": int,
     "rejects": int,
 })
-DeliberaticCertifyResult_Verdict_DissentsItem = TypedDict("DeliberaticCertifyResult_Verdict_DissentsItem", {
+DeliberaticCertifyResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticChallengeResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticCheckResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticConfirmResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticDeclineResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticDoneResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticEvidenceResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticGetResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticMeasureResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticOpenResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticOutcomeResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticPositionResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticRelateResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticResolveResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticReviewResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticSupportResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticWithdrawResult_Verdict_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticDecidedData_Confirmations: TypeAlias = DeliberaticConfirmedData_Count
+DeliberaticDecidedData_DissentsItem = TypedDict("DeliberaticDecidedData_DissentsItem", {
     "agent": str,
     "challenges": NotRequired[list[str]],
     "expected_nano": int,
     "position": NotRequired[str],
     "rejected": NotRequired[bool],
 })
-DeliberaticCertifyResult_Verdict_Forecast = TypedDict("DeliberaticCertifyResult_Verdict_Forecast", {
+DeliberaticCertifyResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticChallengeResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticCheckResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticConfirmResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticDeclineResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticDoneResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticEvidenceResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticGetResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticMeasureResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticOpenResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticOutcomeResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticPositionResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticRelateResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticResolveResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticReviewResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticSupportResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticWithdrawResult_Verdict_DissentsItem: TypeAlias = DeliberaticDecidedData_DissentsItem
+DeliberaticDecidedData_Forecast = TypedDict("DeliberaticDecidedData_Forecast", {
     "outcomes": int,
     "overrules_head_count": bool,
     "probability": float,
 })
-DeliberaticCertifyResult_Verdict_HeadCount = TypedDict("DeliberaticCertifyResult_Verdict_HeadCount", {
+DeliberaticCertifyResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticChallengeResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticCheckResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticConfirmResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticDeclineResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticDoneResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticEvidenceResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticExplainResult_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticGetResult_State_Outcome_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticGetResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticMeasureResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticOpenResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticOutcomeResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticPositionResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticRelateResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticResolveResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticReviewResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticSupportResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticWithdrawResult_Verdict_Forecast: TypeAlias = DeliberaticDecidedData_Forecast
+DeliberaticDecidedData_HeadCount = TypedDict("DeliberaticDecidedData_HeadCount", {
     "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
     "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
     "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
     "weighted": str,  # The strongest position.
     "winner": str,  # The position with the most holders.
 })
-DeliberaticCertifyResult_Verdict_StrengthsItem = TypedDict("DeliberaticCertifyResult_Verdict_StrengthsItem", {
+DeliberaticCertifyResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticChallengeResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticCheckResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticConfirmResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticDeclineResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticDoneResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticEvidenceResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticExplainResult_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticGetResult_State_Outcome_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticGetResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticMeasureResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticOpenResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticOutcomeResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticPositionResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticRelateResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticResolveResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticReviewResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticSupportResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticWithdrawResult_Verdict_HeadCount: TypeAlias = DeliberaticDecidedData_HeadCount
+DeliberaticPreviewResult_AfterItem = TypedDict("DeliberaticPreviewResult_AfterItem", {
     "author": str,
     "position": str,
     "sigma_nano": int,
 })
-DeliberaticCertifyResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticCertifyResult_Verdict_Turnout_DeclinedItem", {
+DeliberaticCertifyResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticChallengeResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticCheckResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticConfirmResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticDeclineResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticDoneResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticEvidenceResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticExplainResult_RankingItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticGetResult_State_Outcome_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticGetResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticMeasureResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticOpenResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticOutcomeResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticPositionResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticPreviewResult_BeforeItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticRelateResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticResolveResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticReviewResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticSupportResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticWithdrawResult_Verdict_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticDecidedData_StrengthsItem: TypeAlias = DeliberaticPreviewResult_AfterItem
+DeliberaticDecidedData_Turnout_DeclinedItem = TypedDict("DeliberaticDecidedData_Turnout_DeclinedItem", {
     "agent": str,
     "reason": str,
 })
-DeliberaticCertifyResult_Verdict_Turnout = TypedDict("DeliberaticCertifyResult_Verdict_Turnout", {
+DeliberaticCertifyResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticChallengeResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticCheckResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticConfirmResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticDeclineResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticDoneResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticEvidenceResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticGetResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticMeasureResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticOpenResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticOutcomeResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticPositionResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticRelateResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticResolveResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticReviewResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticSupportResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticWithdrawResult_Verdict_Turnout_DeclinedItem: TypeAlias = DeliberaticDecidedData_Turnout_DeclinedItem
+DeliberaticDecidedData_Turnout = TypedDict("DeliberaticDecidedData_Turnout", {
     "confirmed": int,
-    "declined": list[DeliberaticCertifyResult_Verdict_Turnout_DeclinedItem] | None,
+    "declined": list[DeliberaticDecidedData_Turnout_DeclinedItem] | None,
     "participants": int,
     "silent": list[str] | None,
     "took_part": int,
 })
-DeliberaticCertifyResult_Verdict = TypedDict("DeliberaticCertifyResult_Verdict", {
+DeliberaticCertifyResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticChallengeResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticCheckResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticConfirmResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticDeclineResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticDoneResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticEvidenceResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticGetResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticMeasureResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticOpenResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticOutcomeResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticPositionResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticRelateResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticResolveResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticReviewResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticSupportResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticWithdrawResult_Verdict_Turnout: TypeAlias = DeliberaticDecidedData_Turnout
+DeliberaticDecidedData = TypedDict("DeliberaticDecidedData", {
     "answer": NotRequired[Any],
     "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticCertifyResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticCertifyResult_Verdict_Asked],
+    "approval": NotRequired[AcpListItem_Approval],
+    "asked": NotRequired[DeliberaticDecidedData_Asked],
     "author": NotRequired[str],
-    "certificate": DeliberaticCertifyResult_Verdict_Certificate | None,
+    "certificate": DeliberaticDecidedData_Certificate | None,
     "closed_by": str,
-    "confirmations": NotRequired[DeliberaticCertifyResult_Verdict_Confirmations],
+    "confirmations": NotRequired[DeliberaticConfirmedData_Count],
     "decided_ms": int,
-    "dissents": list[DeliberaticCertifyResult_Verdict_DissentsItem] | None,
+    "dissents": list[DeliberaticDecidedData_DissentsItem] | None,
     "evidence_chain": NotRequired[str],
     "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticCertifyResult_Verdict_Forecast],
+    "forecast": NotRequired[DeliberaticDecidedData_Forecast],
     "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticCertifyResult_Verdict_HeadCount],
+    "head_count": NotRequired[DeliberaticDecidedData_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
     "round": str,
     "shut_out": NotRequired[list[str]],
     "status": str,
-    "strengths": list[DeliberaticCertifyResult_Verdict_StrengthsItem] | None,
+    "strengths": list[DeliberaticPreviewResult_AfterItem] | None,
     "tau_nano": int,
-    "turnout": NotRequired[DeliberaticCertifyResult_Verdict_Turnout],
+    "turnout": NotRequired[DeliberaticDecidedData_Turnout],
     "why": NotRequired[str],
     "winner": NotRequired[str],
 })
-DeliberaticCertifyResult = TypedDict("DeliberaticCertifyResult", {
+DeliberaticCertifyResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticChallengeResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticCheckResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticConfirmResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticDeclineResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticDoneResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticEvidenceResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticGetResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticMeasureResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticOpenResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticOutcomeResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticPositionResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticRelateResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticResolveResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticReviewResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticSupportResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticWithdrawResult_Verdict: TypeAlias = DeliberaticDecidedData
+DeliberaticDoneResult = TypedDict("DeliberaticDoneResult", {
     "argument": NotRequired[str],
     "deadline_ms": NotRequired[int],
     "note": NotRequired[str],
     "phase": str,
     "round": str,
     "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticCertifyResult_Verdict],
+    "verdict": NotRequired[DeliberaticDecidedData],
     "weight_nano": NotRequired[int],
 })
-DeliberaticChallengeParams_EvidenceItem = TypedDict("DeliberaticChallengeParams_EvidenceItem", {
+DeliberaticCertifyResult: TypeAlias = DeliberaticDoneResult
+DeliberaticChallengeResult: TypeAlias = DeliberaticDoneResult
+DeliberaticCheckResult: TypeAlias = DeliberaticDoneResult
+DeliberaticConfirmResult: TypeAlias = DeliberaticDoneResult
+DeliberaticDeclineResult: TypeAlias = DeliberaticDoneResult
+DeliberaticEvidenceResult: TypeAlias = DeliberaticDoneResult
+DeliberaticMeasureResult: TypeAlias = DeliberaticDoneResult
+DeliberaticOpenResult: TypeAlias = DeliberaticDoneResult
+DeliberaticOutcomeResult: TypeAlias = DeliberaticDoneResult
+DeliberaticPositionResult: TypeAlias = DeliberaticDoneResult
+DeliberaticRelateResult: TypeAlias = DeliberaticDoneResult
+DeliberaticResolveResult: TypeAlias = DeliberaticDoneResult
+DeliberaticReviewResult: TypeAlias = DeliberaticDoneResult
+DeliberaticSupportResult: TypeAlias = DeliberaticDoneResult
+DeliberaticWithdrawResult: TypeAlias = DeliberaticDoneResult
+DeliberaticPreviewParams_EvidenceItem = TypedDict("DeliberaticPreviewParams_EvidenceItem", {
     "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
     "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
     "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
@@ -3526,343 +1940,30 @@ DeliberaticChallengeParams_EvidenceItem = TypedDict("DeliberaticChallengeParams_
     "type": Literal['performance', 'resource', 'schema', 'latency', 'historical', 'external'],
     "value": NotRequired[float],  # Value normalized to the range 0 to 1. An item without a value is recorded but has no weight.
 })
-DeliberaticChallengeParams = TypedDict("DeliberaticChallengeParams", {
-    "evidence": NotRequired[Sequence[DeliberaticChallengeParams_EvidenceItem]],
+DeliberaticChallengeParams_EvidenceItem: TypeAlias = DeliberaticPreviewParams_EvidenceItem
+DeliberaticEvidenceParams_EvidenceItem: TypeAlias = DeliberaticPreviewParams_EvidenceItem
+DeliberaticGetResult_ArgumentsItem_EvidenceItem: TypeAlias = DeliberaticPreviewParams_EvidenceItem
+DeliberaticPositionParams_EvidenceItem: TypeAlias = DeliberaticPreviewParams_EvidenceItem
+DeliberaticSupportParams_EvidenceItem: TypeAlias = DeliberaticPreviewParams_EvidenceItem
+DeliberaticSupportParams = TypedDict("DeliberaticSupportParams", {
+    "evidence": NotRequired[Sequence[DeliberaticPreviewParams_EvidenceItem]],
     "final": NotRequired[bool],  # Also declare that you have nothing more to add in this phase.
     "probability": NotRequired[float],  # Only when supporting a position: your probability that its answer is correct; scored later for calibration.
     "round": str,  # The round's id.
     "target": str,  # Id of the argument that this one is about.
     "text": NotRequired[str],  # Reasons, as free text. At most 65536 bytes.
 })
-DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticChallengeResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticChallengeResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticChallengeResult_Verdict_Approval_Emergency = TypedDict("DeliberaticChallengeResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticChallengeResult_Verdict_Approval_Rule = TypedDict("DeliberaticChallengeResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticChallengeResult_Verdict_Approval = TypedDict("DeliberaticChallengeResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticChallengeResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticChallengeResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticChallengeResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticChallengeResult_Verdict_Asked = TypedDict("DeliberaticChallengeResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticChallengeResult_Verdict_Certificate = TypedDict("DeliberaticChallengeResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticChallengeResult_Verdict_Confirmations = TypedDict("DeliberaticChallengeResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticChallengeResult_Verdict_DissentsItem = TypedDict("DeliberaticChallengeResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticChallengeResult_Verdict_Forecast = TypedDict("DeliberaticChallengeResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticChallengeResult_Verdict_HeadCount = TypedDict("DeliberaticChallengeResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticChallengeResult_Verdict_StrengthsItem = TypedDict("DeliberaticChallengeResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticChallengeResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticChallengeResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticChallengeResult_Verdict_Turnout = TypedDict("DeliberaticChallengeResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticChallengeResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticChallengeResult_Verdict = TypedDict("DeliberaticChallengeResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticChallengeResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticChallengeResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticChallengeResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticChallengeResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticChallengeResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticChallengeResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticChallengeResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticChallengeResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticChallengeResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticChallengeResult = TypedDict("DeliberaticChallengeResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticChallengeResult_Verdict],
-    "weight_nano": NotRequired[int],
-})
+DeliberaticChallengeParams: TypeAlias = DeliberaticSupportParams
 DeliberaticCheckParams_FindingsItem = TypedDict("DeliberaticCheckParams_FindingsItem", {
     "argument": str,  # Id of the argument that has the quotation.
     "found": bool,  # Whether the document has the text, apart from white space.
     "item": int,  # Index of the quotation in the argument's evidence, from 0.
     "sha256": str,  # What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text.
 })
+DeliberaticCheckedData_FindingsItem: TypeAlias = DeliberaticCheckParams_FindingsItem
 DeliberaticCheckParams = TypedDict("DeliberaticCheckParams", {
     "findings": Sequence[DeliberaticCheckParams_FindingsItem],
     "round": str,  # The round's id.
-})
-DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticCheckResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticCheckResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticCheckResult_Verdict_Approval_Emergency = TypedDict("DeliberaticCheckResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticCheckResult_Verdict_Approval_Rule = TypedDict("DeliberaticCheckResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticCheckResult_Verdict_Approval = TypedDict("DeliberaticCheckResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticCheckResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticCheckResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticCheckResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticCheckResult_Verdict_Asked = TypedDict("DeliberaticCheckResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticCheckResult_Verdict_Certificate = TypedDict("DeliberaticCheckResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticCheckResult_Verdict_Confirmations = TypedDict("DeliberaticCheckResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticCheckResult_Verdict_DissentsItem = TypedDict("DeliberaticCheckResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticCheckResult_Verdict_Forecast = TypedDict("DeliberaticCheckResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticCheckResult_Verdict_HeadCount = TypedDict("DeliberaticCheckResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticCheckResult_Verdict_StrengthsItem = TypedDict("DeliberaticCheckResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticCheckResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticCheckResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticCheckResult_Verdict_Turnout = TypedDict("DeliberaticCheckResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticCheckResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticCheckResult_Verdict = TypedDict("DeliberaticCheckResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticCheckResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticCheckResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticCheckResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticCheckResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticCheckResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticCheckResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticCheckResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticCheckResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticCheckResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticCheckResult = TypedDict("DeliberaticCheckResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticCheckResult_Verdict],
-    "weight_nano": NotRequired[int],
 })
 DeliberaticConfirmParams_Standing = TypedDict("DeliberaticConfirmParams_Standing", {
     "answers": NotRequired[Sequence[Any]],  # Answers to confirm, regardless of who submits them.
@@ -3879,183 +1980,33 @@ DeliberaticConfirmParams = TypedDict("DeliberaticConfirmParams", {
     "standing": NotRequired[DeliberaticConfirmParams_Standing],  # A confirmation given in advance; an alternative to winner and accept.
     "winner": NotRequired[str],  # ID of the proposed winning position.
 })
-DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticConfirmResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticConfirmResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticConfirmResult_Verdict_Approval_Emergency = TypedDict("DeliberaticConfirmResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticConfirmResult_Verdict_Approval_Rule = TypedDict("DeliberaticConfirmResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticConfirmResult_Verdict_Approval = TypedDict("DeliberaticConfirmResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticConfirmResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticConfirmResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticConfirmResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticConfirmResult_Verdict_Asked = TypedDict("DeliberaticConfirmResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticConfirmResult_Verdict_Certificate = TypedDict("DeliberaticConfirmResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticConfirmResult_Verdict_Confirmations = TypedDict("DeliberaticConfirmResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticConfirmResult_Verdict_DissentsItem = TypedDict("DeliberaticConfirmResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticConfirmResult_Verdict_Forecast = TypedDict("DeliberaticConfirmResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticConfirmResult_Verdict_HeadCount = TypedDict("DeliberaticConfirmResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticConfirmResult_Verdict_StrengthsItem = TypedDict("DeliberaticConfirmResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticConfirmResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticConfirmResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticConfirmResult_Verdict_Turnout = TypedDict("DeliberaticConfirmResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticConfirmResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticConfirmResult_Verdict = TypedDict("DeliberaticConfirmResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticConfirmResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticConfirmResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticConfirmResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticConfirmResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticConfirmResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticConfirmResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticConfirmResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticConfirmResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticConfirmResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticConfirmResult = TypedDict("DeliberaticConfirmResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticConfirmResult_Verdict],
-    "weight_nano": NotRequired[int],
-})
 DeliberaticConstitutionParams = TypedDict("DeliberaticConstitutionParams", {
     "author": NotRequired[str],  # Show the amendment text that this principal submitted.
     "version": NotRequired[int],  # Show this version, which may be current, earlier or pending ratification.
     "stale": NotRequired[bool],
 })
-DeliberaticConstitutionResult_Constitution_PrecedentsItem_Summary = TypedDict("DeliberaticConstitutionResult_Constitution_PrecedentsItem_Summary", {
+DeliberaticRatifyResult_PrecedentsItem_Summary = TypedDict("DeliberaticRatifyResult_PrecedentsItem_Summary", {
     "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
     "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
     "title": str,
     "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
     "vindicated_by": str,
 })
-DeliberaticConstitutionResult_Constitution_PrecedentsItem = TypedDict("DeliberaticConstitutionResult_Constitution_PrecedentsItem", {
+DeliberaticConstitutionResult_Constitution_PrecedentsItem_Summary: TypeAlias = DeliberaticRatifyResult_PrecedentsItem_Summary
+DeliberaticConstitutionResult_HistoryItem_PrecedentsItem_Summary: TypeAlias = DeliberaticRatifyResult_PrecedentsItem_Summary
+DeliberaticConstitutionResult_PrecedentsItem_Summary: TypeAlias = DeliberaticRatifyResult_PrecedentsItem_Summary
+DeliberaticConstitutionResult_WaitingItem_PrecedentsItem_Summary: TypeAlias = DeliberaticRatifyResult_PrecedentsItem_Summary
+DeliberaticRatifiedData_PrecedentsItem_Summary: TypeAlias = DeliberaticRatifyResult_PrecedentsItem_Summary
+DeliberaticRatifyResult_PrecedentsItem = TypedDict("DeliberaticRatifyResult_PrecedentsItem", {
     "dissenter": str,
     "round": str,
-    "summary": NotRequired[DeliberaticConstitutionResult_Constitution_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
+    "summary": NotRequired[DeliberaticRatifyResult_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
 })
+DeliberaticConstitutionResult_Constitution_PrecedentsItem: TypeAlias = DeliberaticRatifyResult_PrecedentsItem
+DeliberaticConstitutionResult_HistoryItem_PrecedentsItem: TypeAlias = DeliberaticRatifyResult_PrecedentsItem
+DeliberaticConstitutionResult_PrecedentsItem: TypeAlias = DeliberaticRatifyResult_PrecedentsItem
+DeliberaticConstitutionResult_WaitingItem_PrecedentsItem: TypeAlias = DeliberaticRatifyResult_PrecedentsItem
+DeliberaticRatifiedData_PrecedentsItem: TypeAlias = DeliberaticRatifyResult_PrecedentsItem
 DeliberaticConstitutionResult_Constitution = TypedDict("DeliberaticConstitutionResult_Constitution", {
     "approvals": list[str] | None,  # Operators that have ratified the text.
     "at_ms": int,
@@ -4063,260 +2014,37 @@ DeliberaticConstitutionResult_Constitution = TypedDict("DeliberaticConstitutionR
     "in_force": bool,  # False while more operators must ratify the same text.
     "name": str,
     "needed": int,
-    "precedents": NotRequired[list[DeliberaticConstitutionResult_Constitution_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
+    "precedents": NotRequired[list[DeliberaticRatifyResult_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
     "text": NotRequired[str],
     "version": int,
     "vindicated_dissents": NotRequired[int],  # Dissents vindicated while the previous version was in force.
 })
-DeliberaticConstitutionResult_HistoryItem_PrecedentsItem_Summary = TypedDict("DeliberaticConstitutionResult_HistoryItem_PrecedentsItem_Summary", {
-    "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
-    "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
-    "title": str,
-    "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
-    "vindicated_by": str,
-})
-DeliberaticConstitutionResult_HistoryItem_PrecedentsItem = TypedDict("DeliberaticConstitutionResult_HistoryItem_PrecedentsItem", {
-    "dissenter": str,
-    "round": str,
-    "summary": NotRequired[DeliberaticConstitutionResult_HistoryItem_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
-})
-DeliberaticConstitutionResult_HistoryItem = TypedDict("DeliberaticConstitutionResult_HistoryItem", {
+DeliberaticRatifyResult = TypedDict("DeliberaticRatifyResult", {
     "approvals": list[str] | None,  # Operators that have ratified the text.
     "at_ms": int,
     "hash": str,
     "in_force": bool,  # False while more operators must ratify the same text.
     "name": str,
     "needed": int,
-    "precedents": NotRequired[list[DeliberaticConstitutionResult_HistoryItem_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
+    "precedents": NotRequired[list[DeliberaticRatifyResult_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
     "version": int,
     "vindicated_dissents": NotRequired[int],  # Dissents vindicated while the previous version was in force.
 })
-DeliberaticConstitutionResult_PrecedentsItem_Summary = TypedDict("DeliberaticConstitutionResult_PrecedentsItem_Summary", {
-    "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
-    "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
-    "title": str,
-    "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
-    "vindicated_by": str,
-})
-DeliberaticConstitutionResult_PrecedentsItem = TypedDict("DeliberaticConstitutionResult_PrecedentsItem", {
-    "dissenter": str,
-    "round": str,
-    "summary": NotRequired[DeliberaticConstitutionResult_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
-})
-DeliberaticConstitutionResult_Vote_TextsItem = TypedDict("DeliberaticConstitutionResult_Vote_TextsItem", {
-    "at_ms": int,
-    "author": str,
-    "hash": str,
-    "name": str,
-    "version": int,
-    "votes": list[str] | None,
-})
-DeliberaticConstitutionResult_Vote = TypedDict("DeliberaticConstitutionResult_Vote", {
-    "cooldown_ms": int,
-    "deadline_ms": int,
-    "needed": int,
-    "none": list[str] | None,
-    "opened_ms": int,
-    "process": str,
-    "result": NotRequired[str],  # Result of the vote; absent until it has ended.
-    "texts": list[DeliberaticConstitutionResult_Vote_TextsItem] | None,
-    "version": int,
-})
-DeliberaticConstitutionResult_WaitingItem_PrecedentsItem_Summary = TypedDict("DeliberaticConstitutionResult_WaitingItem_PrecedentsItem_Summary", {
-    "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
-    "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
-    "title": str,
-    "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
-    "vindicated_by": str,
-})
-DeliberaticConstitutionResult_WaitingItem_PrecedentsItem = TypedDict("DeliberaticConstitutionResult_WaitingItem_PrecedentsItem", {
-    "dissenter": str,
-    "round": str,
-    "summary": NotRequired[DeliberaticConstitutionResult_WaitingItem_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
-})
-DeliberaticConstitutionResult_WaitingItem = TypedDict("DeliberaticConstitutionResult_WaitingItem", {
-    "approvals": list[str] | None,  # Operators that have ratified the text.
-    "at_ms": int,
-    "hash": str,
-    "in_force": bool,  # False while more operators must ratify the same text.
-    "name": str,
-    "needed": int,
-    "precedents": NotRequired[list[DeliberaticConstitutionResult_WaitingItem_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
-    "version": int,
-    "vindicated_dissents": NotRequired[int],  # Dissents vindicated while the previous version was in force.
-})
+DeliberaticConstitutionResult_HistoryItem: TypeAlias = DeliberaticRatifyResult
+DeliberaticConstitutionResult_WaitingItem: TypeAlias = DeliberaticRatifyResult
+DeliberaticRatifiedData: TypeAlias = DeliberaticRatifyResult
 DeliberaticConstitutionResult = TypedDict("DeliberaticConstitutionResult", {
     "constitution": DeliberaticConstitutionResult_Constitution | None,
     "cooldown_until_ms": NotRequired[int],
-    "history": list[DeliberaticConstitutionResult_HistoryItem] | None,
-    "precedents": NotRequired[list[DeliberaticConstitutionResult_PrecedentsItem]],  # Up to 20 of the dissents vindicated since the last amendment, the oldest first.
+    "history": list[DeliberaticRatifyResult] | None,
+    "precedents": NotRequired[list[DeliberaticRatifyResult_PrecedentsItem]],  # Up to 20 of the dissents vindicated since the last amendment, the oldest first.
     "vindicated_dissents": int,
-    "vote": DeliberaticConstitutionResult_Vote | None,
-    "waiting": list[DeliberaticConstitutionResult_WaitingItem] | None,
+    "vote": DeliberaticVoteResult | None,
+    "waiting": list[DeliberaticRatifyResult] | None,
 })
 DeliberaticDeclineParams = TypedDict("DeliberaticDeclineParams", {
     "reason": str,  # Why you cannot answer, in one line. The verdict shows it.
     "round": str,  # The round's id.
-})
-DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticDeclineResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticDeclineResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticDeclineResult_Verdict_Approval_Emergency = TypedDict("DeliberaticDeclineResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticDeclineResult_Verdict_Approval_Rule = TypedDict("DeliberaticDeclineResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticDeclineResult_Verdict_Approval = TypedDict("DeliberaticDeclineResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticDeclineResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticDeclineResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticDeclineResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticDeclineResult_Verdict_Asked = TypedDict("DeliberaticDeclineResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticDeclineResult_Verdict_Certificate = TypedDict("DeliberaticDeclineResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticDeclineResult_Verdict_Confirmations = TypedDict("DeliberaticDeclineResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticDeclineResult_Verdict_DissentsItem = TypedDict("DeliberaticDeclineResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticDeclineResult_Verdict_Forecast = TypedDict("DeliberaticDeclineResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticDeclineResult_Verdict_HeadCount = TypedDict("DeliberaticDeclineResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticDeclineResult_Verdict_StrengthsItem = TypedDict("DeliberaticDeclineResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticDeclineResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticDeclineResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticDeclineResult_Verdict_Turnout = TypedDict("DeliberaticDeclineResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticDeclineResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticDeclineResult_Verdict = TypedDict("DeliberaticDeclineResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticDeclineResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticDeclineResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticDeclineResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticDeclineResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticDeclineResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticDeclineResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticDeclineResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticDeclineResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticDeclineResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticDeclineResult = TypedDict("DeliberaticDeclineResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticDeclineResult_Verdict],
-    "weight_nano": NotRequired[int],
 })
 DeliberaticDissentsParams = TypedDict("DeliberaticDissentsParams", {
     "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
@@ -4344,350 +2072,19 @@ DeliberaticDissentsItem = TypedDict("DeliberaticDissentsItem", {
 DeliberaticDoneParams = TypedDict("DeliberaticDoneParams", {
     "round": str,  # The round's id.
 })
-DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticDoneResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticDoneResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticDoneResult_Verdict_Approval_Emergency = TypedDict("DeliberaticDoneResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticDoneResult_Verdict_Approval_Rule = TypedDict("DeliberaticDoneResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticDoneResult_Verdict_Approval = TypedDict("DeliberaticDoneResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticDoneResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticDoneResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticDoneResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticDoneResult_Verdict_Asked = TypedDict("DeliberaticDoneResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticDoneResult_Verdict_Certificate = TypedDict("DeliberaticDoneResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticDoneResult_Verdict_Confirmations = TypedDict("DeliberaticDoneResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticDoneResult_Verdict_DissentsItem = TypedDict("DeliberaticDoneResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticDoneResult_Verdict_Forecast = TypedDict("DeliberaticDoneResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticDoneResult_Verdict_HeadCount = TypedDict("DeliberaticDoneResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticDoneResult_Verdict_StrengthsItem = TypedDict("DeliberaticDoneResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticDoneResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticDoneResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticDoneResult_Verdict_Turnout = TypedDict("DeliberaticDoneResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticDoneResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticDoneResult_Verdict = TypedDict("DeliberaticDoneResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticDoneResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticDoneResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticDoneResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticDoneResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticDoneResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticDoneResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticDoneResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticDoneResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticDoneResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticDoneResult = TypedDict("DeliberaticDoneResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticDoneResult_Verdict],
-    "weight_nano": NotRequired[int],
-})
-DeliberaticEvidenceParams_EvidenceItem = TypedDict("DeliberaticEvidenceParams_EvidenceItem", {
-    "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
-    "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
-    "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
-    "n": NotRequired[int],  # Alias of sample_size.
-    "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
-    "quote": NotRequired[str],  # Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes.
-    "sample_size": NotRequired[int],
-    "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
-    "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
-    "tokens": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
-    "type": Literal['performance', 'resource', 'schema', 'latency', 'historical', 'external'],
-    "value": NotRequired[float],  # Value normalized to the range 0 to 1. An item without a value is recorded but has no weight.
-})
+DeliberaticResolveParams: TypeAlias = DeliberaticDoneParams
 DeliberaticEvidenceParams = TypedDict("DeliberaticEvidenceParams", {
     "argument": str,  # Id of an argument of one's own.
-    "evidence": Sequence[DeliberaticEvidenceParams_EvidenceItem],
+    "evidence": Sequence[DeliberaticPreviewParams_EvidenceItem],
     "final": NotRequired[bool],  # Also declare that you have nothing more to add in this phase.
     "round": str,  # The round's id.
 })
-DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticEvidenceResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticEvidenceResult_Verdict_Approval_Emergency = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticEvidenceResult_Verdict_Approval_Rule = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticEvidenceResult_Verdict_Approval = TypedDict("DeliberaticEvidenceResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticEvidenceResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticEvidenceResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticEvidenceResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticEvidenceResult_Verdict_Asked = TypedDict("DeliberaticEvidenceResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticEvidenceResult_Verdict_Certificate = TypedDict("DeliberaticEvidenceResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticEvidenceResult_Verdict_Confirmations = TypedDict("DeliberaticEvidenceResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticEvidenceResult_Verdict_DissentsItem = TypedDict("DeliberaticEvidenceResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticEvidenceResult_Verdict_Forecast = TypedDict("DeliberaticEvidenceResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticEvidenceResult_Verdict_HeadCount = TypedDict("DeliberaticEvidenceResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticEvidenceResult_Verdict_StrengthsItem = TypedDict("DeliberaticEvidenceResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticEvidenceResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticEvidenceResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticEvidenceResult_Verdict_Turnout = TypedDict("DeliberaticEvidenceResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticEvidenceResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticEvidenceResult_Verdict = TypedDict("DeliberaticEvidenceResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticEvidenceResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticEvidenceResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticEvidenceResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticEvidenceResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticEvidenceResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticEvidenceResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticEvidenceResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticEvidenceResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticEvidenceResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticEvidenceResult = TypedDict("DeliberaticEvidenceResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticEvidenceResult_Verdict],
-    "weight_nano": NotRequired[int],
-})
-DeliberaticExplainParams = TypedDict("DeliberaticExplainParams", {
+DeliberaticGetParams = TypedDict("DeliberaticGetParams", {
     "round": str,  # The round's id.
     "stale": NotRequired[bool],
 })
+DeliberaticExplainParams: TypeAlias = DeliberaticGetParams
+DeliberaticExportParams: TypeAlias = DeliberaticGetParams
 DeliberaticExplainResult_ArgumentsItem_EvidenceItem = TypedDict("DeliberaticExplainResult_ArgumentsItem_EvidenceItem", {
     "by": NotRequired[str],  # The checker or the evaluator, unless the item is unchecked.
     "kind": Literal['claim', 'opinion', 'quotation', 'measurement'],
@@ -4695,17 +2092,21 @@ DeliberaticExplainResult_ArgumentsItem_EvidenceItem = TypedDict("DeliberaticExpl
     "status": Literal['checked', 'unchecked', 'false'],
     "text": NotRequired[str],  # The quoted text, or what was measured.
 })
-DeliberaticExplainResult_ArgumentsItem_PreferencesItem_FactsItem = TypedDict("DeliberaticExplainResult_ArgumentsItem_PreferencesItem_FactsItem", {
+DeliberaticPositionRejectedData_ViolationsItem_FactsItem = TypedDict("DeliberaticPositionRejectedData_ViolationsItem_FactsItem", {
     "fault": NotRequired[str],
     "name": str,
     "value": NotRequired[Any],
 })
+DeliberaticExplainResult_ArgumentsItem_PreferencesItem_FactsItem: TypeAlias = DeliberaticPositionRejectedData_ViolationsItem_FactsItem
+DeliberaticExplainResult_RejectedItem_ViolationsItem_FactsItem: TypeAlias = DeliberaticPositionRejectedData_ViolationsItem_FactsItem
+DeliberaticGetResult_ArgumentsItem_Constitution_PreferencesItem_FactsItem: TypeAlias = DeliberaticPositionRejectedData_ViolationsItem_FactsItem
 DeliberaticExplainResult_ArgumentsItem_PreferencesItem = TypedDict("DeliberaticExplainResult_ArgumentsItem_PreferencesItem", {
     "delta_nano": int,
-    "facts": NotRequired[list[DeliberaticExplainResult_ArgumentsItem_PreferencesItem_FactsItem]],
+    "facts": NotRequired[list[DeliberaticPositionRejectedData_ViolationsItem_FactsItem]],
     "id": str,
     "reason": NotRequired[str],
 })
+DeliberaticGetResult_ArgumentsItem_Constitution_PreferencesItem: TypeAlias = DeliberaticExplainResult_ArgumentsItem_PreferencesItem
 DeliberaticExplainResult_ArgumentsItem_SharesItem = TypedDict("DeliberaticExplainResult_ArgumentsItem_SharesItem", {
     "cross_reference": NotRequired[bool],
     "from": str,
@@ -4717,6 +2118,7 @@ DeliberaticExplainResult_ArgumentsItem_UncountedItem = TypedDict("DeliberaticExp
     "relation": str,
     "to": str,
 })
+DeliberaticGetResult_ArgumentsItem_CrossReferencesItem: TypeAlias = DeliberaticExplainResult_ArgumentsItem_UncountedItem
 DeliberaticExplainResult_ArgumentsItem = TypedDict("DeliberaticExplainResult_ArgumentsItem", {
     "author": str,
     "base_nano": int,
@@ -4738,11 +2140,13 @@ DeliberaticExplainResult_Constitution = TypedDict("DeliberaticExplainResult_Cons
     "hash": str,
     "version": int,
 })
+DeliberaticGetResult_Round_Constitution: TypeAlias = DeliberaticExplainResult_Constitution
 DeliberaticExplainResult_Credit = TypedDict("DeliberaticExplainResult_Credit", {
     "available": bool,  # Whether the account could pay for an overruling when the round was opened or last evaluated.
     "claim": NotRequired[str],  # The claimed domain that encloses the round's.
     "operator": NotRequired[str],  # Outside claimed domains: the opener's operator.
 })
+DeliberaticGetResult_Round_Credit: TypeAlias = DeliberaticExplainResult_Credit
 DeliberaticExplainResult_Flip = TypedDict("DeliberaticExplainResult_Flip", {
     "argument": str,
     "change_nano": int,
@@ -4750,18 +2154,7 @@ DeliberaticExplainResult_Flip = TypedDict("DeliberaticExplainResult_Flip", {
     "then": str,
     "to_weight_nano": int,
 })
-DeliberaticExplainResult_Forecast = TypedDict("DeliberaticExplainResult_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticExplainResult_HeadCount = TypedDict("DeliberaticExplainResult_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
+DeliberaticExplainResult_PathFlip: TypeAlias = DeliberaticExplainResult_Flip
 DeliberaticExplainResult_MeasurementsItem = TypedDict("DeliberaticExplainResult_MeasurementsItem", {
     "answer": NotRequired[Any],  # The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes.
     "answer_hash": NotRequired[str],
@@ -4772,6 +2165,7 @@ DeliberaticExplainResult_MeasurementsItem = TypedDict("DeliberaticExplainResult_
     "text": NotRequired[str],  # What was measured, as free text. At most 4096 bytes.
     "value": NotRequired[float],  # How strongly it supports the answer; 1 by default.
 })
+DeliberaticGetResult_Round_MeasurementsItem: TypeAlias = DeliberaticExplainResult_MeasurementsItem
 DeliberaticExplainResult_MovedByItem_ByItem = TypedDict("DeliberaticExplainResult_MovedByItem_ByItem", {
     "argument": str,
     "author": str,
@@ -4789,13 +2183,8 @@ DeliberaticExplainResult_Needs = TypedDict("DeliberaticExplainResult_Needs", {
     "rules": list[str] | None,
     "supermajority": bool,
 })
-DeliberaticExplainResult_PathFlip = TypedDict("DeliberaticExplainResult_PathFlip", {
-    "argument": str,
-    "change_nano": int,
-    "from_weight_nano": int,
-    "then": str,
-    "to_weight_nano": int,
-})
+DeliberaticGetResult_ArgumentsItem_Constitution_Needs: TypeAlias = DeliberaticExplainResult_Needs
+DeliberaticGetResult_State_Outcome_Needs: TypeAlias = DeliberaticExplainResult_Needs
 DeliberaticExplainResult_Quorum = TypedDict("DeliberaticExplainResult_Quorum", {
     "electorate": NotRequired[str],  # Every round has a domain within this pattern, and all who have authority there take part.
     "fast_path": Literal['majority', 'supermajority'],  # Least share of the participants that confirms a clear winner.
@@ -4803,32 +2192,25 @@ DeliberaticExplainResult_Quorum = TypedDict("DeliberaticExplainResult_Quorum", {
     "tau_nano": int,  # Lowest threshold τ, in units of 1e-9.
     "timeout_ms": int,  # Shortest time limit of a phase in which participants act.
 })
-DeliberaticExplainResult_RankingItem = TypedDict("DeliberaticExplainResult_RankingItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticExplainResult_RejectedItem_ViolationsItem_FactsItem = TypedDict("DeliberaticExplainResult_RejectedItem_ViolationsItem_FactsItem", {
-    "fault": NotRequired[str],
-    "name": str,
-    "value": NotRequired[Any],
-})
-DeliberaticExplainResult_RejectedItem_ViolationsItem = TypedDict("DeliberaticExplainResult_RejectedItem_ViolationsItem", {
+DeliberaticGetResult_Round_Quorum: TypeAlias = DeliberaticExplainResult_Quorum
+DeliberaticPositionRejectedData_ViolationsItem = TypedDict("DeliberaticPositionRejectedData_ViolationsItem", {
     "description": NotRequired[str],
-    "facts": list[DeliberaticExplainResult_RejectedItem_ViolationsItem_FactsItem] | None,
+    "facts": list[DeliberaticPositionRejectedData_ViolationsItem_FactsItem] | None,
     "id": str,
     "reason": str,
     "rule": str,
 })
-DeliberaticExplainResult_RejectedItem = TypedDict("DeliberaticExplainResult_RejectedItem", {
+DeliberaticExplainResult_RejectedItem_ViolationsItem: TypeAlias = DeliberaticPositionRejectedData_ViolationsItem
+DeliberaticPositionRejectedData = TypedDict("DeliberaticPositionRejectedData", {
     "action": str,
     "answer_hash": str,
     "at_ms": int,
     "author": str,
     "round": str,
     "specialist": NotRequired[str],
-    "violations": list[DeliberaticExplainResult_RejectedItem_ViolationsItem] | None,
+    "violations": list[DeliberaticPositionRejectedData_ViolationsItem] | None,
 })
+DeliberaticExplainResult_RejectedItem: TypeAlias = DeliberaticPositionRejectedData
 DeliberaticExplainResult = TypedDict("DeliberaticExplainResult", {
     "arguments": list[DeliberaticExplainResult_ArgumentsItem] | None,
     "balance_milli": NotRequired[int],  # What the round's account holds now, in thousandths of an overruling.
@@ -4837,9 +2219,9 @@ DeliberaticExplainResult = TypedDict("DeliberaticExplainResult", {
     "constitution": NotRequired[DeliberaticExplainResult_Constitution],
     "credit": NotRequired[DeliberaticExplainResult_Credit],
     "flip": DeliberaticExplainResult_Flip | None,
-    "forecast": NotRequired[DeliberaticExplainResult_Forecast],
+    "forecast": NotRequired[DeliberaticDecidedData_Forecast],
     "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticExplainResult_HeadCount],
+    "head_count": NotRequired[DeliberaticDecidedData_HeadCount],
     "influence": NotRequired[str],
     "measurements": NotRequired[list[DeliberaticExplainResult_MeasurementsItem]],
     "method": str,
@@ -4847,13 +2229,13 @@ DeliberaticExplainResult = TypedDict("DeliberaticExplainResult", {
     "moved_by": list[DeliberaticExplainResult_MovedByItem] | None,
     "needs": NotRequired[DeliberaticExplainResult_Needs],
     "path": str,
-    "path_flip": DeliberaticExplainResult_PathFlip | None,
+    "path_flip": DeliberaticExplainResult_Flip | None,
     "phase": str,
     "provisional": bool,
     "quorum": NotRequired[DeliberaticExplainResult_Quorum],  # The quorum block of the round's constitution, if it has one.
-    "ranking": list[DeliberaticExplainResult_RankingItem] | None,
+    "ranking": list[DeliberaticPreviewResult_AfterItem] | None,
     "reason": str,
-    "rejected": NotRequired[list[DeliberaticExplainResult_RejectedItem]],
+    "rejected": NotRequired[list[DeliberaticPositionRejectedData]],
     "round": str,
     "second": NotRequired[str],
     "status": str,
@@ -4863,57 +2245,11 @@ DeliberaticExplainResult = TypedDict("DeliberaticExplainResult", {
     "why": NotRequired[str],
     "winner": NotRequired[str],
 })
-DeliberaticExportParams = TypedDict("DeliberaticExportParams", {
-    "round": str,  # The round's id.
-    "stale": NotRequired[bool],
-})
-DeliberaticExportResult: TypeAlias = Any
-DeliberaticGetParams = TypedDict("DeliberaticGetParams", {
-    "round": str,  # The round's id.
-    "stale": NotRequired[bool],
-})
-DeliberaticGetResult_ArgumentsItem_Constitution_Needs = TypedDict("DeliberaticGetResult_ArgumentsItem_Constitution_Needs", {
-    "conflict_path": bool,
-    "human_review": bool,
-    "majority": NotRequired[bool],
-    "rules": list[str] | None,
-    "supermajority": bool,
-})
-DeliberaticGetResult_ArgumentsItem_Constitution_PreferencesItem_FactsItem = TypedDict("DeliberaticGetResult_ArgumentsItem_Constitution_PreferencesItem_FactsItem", {
-    "fault": NotRequired[str],
-    "name": str,
-    "value": NotRequired[Any],
-})
-DeliberaticGetResult_ArgumentsItem_Constitution_PreferencesItem = TypedDict("DeliberaticGetResult_ArgumentsItem_Constitution_PreferencesItem", {
-    "delta_nano": int,
-    "facts": NotRequired[list[DeliberaticGetResult_ArgumentsItem_Constitution_PreferencesItem_FactsItem]],
-    "id": str,
-    "reason": NotRequired[str],
-})
 DeliberaticGetResult_ArgumentsItem_Constitution = TypedDict("DeliberaticGetResult_ArgumentsItem_Constitution", {
     "delta_nano": int,
-    "needs": DeliberaticGetResult_ArgumentsItem_Constitution_Needs,
-    "preferences": list[DeliberaticGetResult_ArgumentsItem_Constitution_PreferencesItem] | None,
+    "needs": DeliberaticExplainResult_Needs,
+    "preferences": list[DeliberaticExplainResult_ArgumentsItem_PreferencesItem] | None,
     "specialist": NotRequired[str],
-})
-DeliberaticGetResult_ArgumentsItem_CrossReferencesItem = TypedDict("DeliberaticGetResult_ArgumentsItem_CrossReferencesItem", {
-    "at_ms": int,
-    "relation": str,
-    "to": str,
-})
-DeliberaticGetResult_ArgumentsItem_EvidenceItem = TypedDict("DeliberaticGetResult_ArgumentsItem_EvidenceItem", {
-    "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
-    "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
-    "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
-    "n": NotRequired[int],  # Alias of sample_size.
-    "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
-    "quote": NotRequired[str],  # Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes.
-    "sample_size": NotRequired[int],
-    "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
-    "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
-    "tokens": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
-    "type": Literal['performance', 'resource', 'schema', 'latency', 'historical', 'external'],
-    "value": NotRequired[float],  # Value normalized to the range 0 to 1. An item without a value is recorded but has no weight.
 })
 DeliberaticGetResult_ArgumentsItem_FindingsItem = TypedDict("DeliberaticGetResult_ArgumentsItem_FindingsItem", {
     "action": str,
@@ -4929,8 +2265,8 @@ DeliberaticGetResult_ArgumentsItem = TypedDict("DeliberaticGetResult_ArgumentsIt
     "at_ms": int,
     "author": str,
     "constitution": NotRequired[DeliberaticGetResult_ArgumentsItem_Constitution],
-    "cross_references": NotRequired[list[DeliberaticGetResult_ArgumentsItem_CrossReferencesItem]],
-    "evidence": NotRequired[list[DeliberaticGetResult_ArgumentsItem_EvidenceItem]],
+    "cross_references": NotRequired[list[DeliberaticExplainResult_ArgumentsItem_UncountedItem]],
+    "evidence": NotRequired[list[DeliberaticPreviewParams_EvidenceItem]],
     "facts": NotRequired[Any],
     "findings": NotRequired[list[DeliberaticGetResult_ArgumentsItem_FindingsItem]],
     "id": str,
@@ -4971,29 +2307,11 @@ DeliberaticGetResult_MembersItem = TypedDict("DeliberaticGetResult_MembersItem",
     "vote": NotRequired[DeliberaticGetResult_MembersItem_Vote],
     "withdrew": NotRequired[bool],
 })
-DeliberaticGetResult_Round_Constitution = TypedDict("DeliberaticGetResult_Round_Constitution", {
-    "hash": str,
-    "version": int,
-})
-DeliberaticGetResult_Round_Credit = TypedDict("DeliberaticGetResult_Round_Credit", {
-    "available": bool,  # Whether the account could pay for an overruling when the round was opened or last evaluated.
-    "claim": NotRequired[str],  # The claimed domain that encloses the round's.
-    "operator": NotRequired[str],  # Outside claimed domains: the opener's operator.
-})
-DeliberaticGetResult_Round_DocumentsItem = TypedDict("DeliberaticGetResult_Round_DocumentsItem", {
+DeliberaticOpenParams_DocumentsItem = TypedDict("DeliberaticOpenParams_DocumentsItem", {
     "name": str,  # The name by which quotations refer to it.
     "sha256": str,  # SHA-256 of the file's bytes.
 })
-DeliberaticGetResult_Round_MeasurementsItem = TypedDict("DeliberaticGetResult_Round_MeasurementsItem", {
-    "answer": NotRequired[Any],  # The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes.
-    "answer_hash": NotRequired[str],
-    "confidence": NotRequired[float],  # Width of the confidence interval: larger means weaker. 0 by default.
-    "evaluator": str,
-    "round": str,  # The round's id.
-    "source": NotRequired[str],  # URI of the report. At most 512 bytes.
-    "text": NotRequired[str],  # What was measured, as free text. At most 4096 bytes.
-    "value": NotRequired[float],  # How strongly it supports the answer; 1 by default.
-})
+DeliberaticGetResult_Round_DocumentsItem: TypeAlias = DeliberaticOpenParams_DocumentsItem
 DeliberaticGetResult_Round_ParticipantsItem = TypedDict("DeliberaticGetResult_Round_ParticipantsItem", {
     "domain_micro": int,
     "global_micro": int,
@@ -5003,24 +2321,18 @@ DeliberaticGetResult_Round_ParticipantsItem = TypedDict("DeliberaticGetResult_Ro
     "rho": float,
     "voice_micro": NotRequired[int],
 })
-DeliberaticGetResult_Round_Quorum = TypedDict("DeliberaticGetResult_Round_Quorum", {
-    "electorate": NotRequired[str],  # Every round has a domain within this pattern, and all who have authority there take part.
-    "fast_path": Literal['majority', 'supermajority'],  # Least share of the participants that confirms a clear winner.
-    "minimum": int,  # Fewest participants of a round.
-    "tau_nano": int,  # Lowest threshold τ, in units of 1e-9.
-    "timeout_ms": int,  # Shortest time limit of a phase in which participants act.
-})
-DeliberaticGetResult_Round_Windows = TypedDict("DeliberaticGetResult_Round_Windows", {
+DeliberaticOpenParams_Windows = TypedDict("DeliberaticOpenParams_Windows", {
     "collect_ms": NotRequired[int],  # Milliseconds for submitting positions and arguments; 30000 by default.
     "confirm_ms": NotRequired[int],  # Milliseconds for confirmations; 30000 by default.
     "evidence_ms": NotRequired[int],  # Milliseconds for further evidence on the conflict path; 30000 by default.
     "review_ms": NotRequired[int],  # Milliseconds for human review; 24 hours by default.
 })
+DeliberaticGetResult_Round_Windows: TypeAlias = DeliberaticOpenParams_Windows
 DeliberaticGetResult_Round = TypedDict("DeliberaticGetResult_Round", {
     "checker": NotRequired[str],
-    "constitution": NotRequired[DeliberaticGetResult_Round_Constitution],
-    "credit": NotRequired[DeliberaticGetResult_Round_Credit],
-    "documents": NotRequired[list[DeliberaticGetResult_Round_DocumentsItem]],
+    "constitution": NotRequired[DeliberaticExplainResult_Constitution],
+    "credit": NotRequired[DeliberaticExplainResult_Credit],
+    "documents": NotRequired[list[DeliberaticOpenParams_DocumentsItem]],
     "domain": NotRequired[str],
     "elo": NotRequired[Literal['literal']],  # Present if the round's constitution selects the specification's Elo rule.
     "empty_weight": float,
@@ -5029,7 +2341,7 @@ DeliberaticGetResult_Round = TypedDict("DeliberaticGetResult_Round", {
     "gamma_plus": float,
     "id": str,
     "influence": NotRequired[str],
-    "measurements": NotRequired[list[DeliberaticGetResult_Round_MeasurementsItem]],
+    "measurements": NotRequired[list[DeliberaticExplainResult_MeasurementsItem]],
     "method": str,
     "min_confirmations": NotRequired[int],
     "min_turnout": NotRequired[int],
@@ -5040,7 +2352,7 @@ DeliberaticGetResult_Round = TypedDict("DeliberaticGetResult_Round", {
     "options": NotRequired[list[Any]],
     "participants": list[DeliberaticGetResult_Round_ParticipantsItem] | None,
     "question": NotRequired[str],
-    "quorum": NotRequired[DeliberaticGetResult_Round_Quorum],  # The quorum block of the round's constitution, if it has one.
+    "quorum": NotRequired[DeliberaticExplainResult_Quorum],  # The quorum block of the round's constitution, if it has one.
     "required_method": NotRequired[str],  # The method that the round's constitution requires, if any.
     "review_below": NotRequired[float],
     "review_overruled": NotRequired[bool],
@@ -5051,80 +2363,8 @@ DeliberaticGetResult_Round = TypedDict("DeliberaticGetResult_Round", {
     "tau_nano": int,
     "title": str,
     "weight_method": str,
-    "windows": DeliberaticGetResult_Round_Windows,
+    "windows": DeliberaticOpenParams_Windows,
     "workspace": NotRequired[str],
-})
-DeliberaticGetResult_State_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticGetResult_State_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticGetResult_State_Approval_ApproversItem_Passkey = TypedDict("DeliberaticGetResult_State_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticGetResult_State_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticGetResult_State_Approval_ApproversItem = TypedDict("DeliberaticGetResult_State_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticGetResult_State_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticGetResult_State_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticGetResult_State_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticGetResult_State_Approval_Emergency_Passkey = TypedDict("DeliberaticGetResult_State_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticGetResult_State_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticGetResult_State_Approval_Emergency = TypedDict("DeliberaticGetResult_State_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticGetResult_State_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticGetResult_State_Approval_Rule = TypedDict("DeliberaticGetResult_State_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticGetResult_State_Approval = TypedDict("DeliberaticGetResult_State_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticGetResult_State_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticGetResult_State_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticGetResult_State_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticGetResult_State_Certificate = TypedDict("DeliberaticGetResult_State_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
 })
 DeliberaticGetResult_State_Freeze = TypedDict("DeliberaticGetResult_State_Freeze", {
     "epoch": int,
@@ -5132,11 +2372,13 @@ DeliberaticGetResult_State_Freeze = TypedDict("DeliberaticGetResult_State_Freeze
     "outcome_hash": str,
     "seq": int,
 })
-DeliberaticGetResult_State_Learned_ResultsItem = TypedDict("DeliberaticGetResult_State_Learned_ResultsItem", {
+DeliberaticLearnedData_ResultsItem = TypedDict("DeliberaticLearnedData_ResultsItem", {
     "position": str,  # The position's id.
     "right": bool,
 })
-DeliberaticGetResult_State_Learned_ToldItem = TypedDict("DeliberaticGetResult_State_Learned_ToldItem", {
+DeliberaticGetResult_State_Learned_ResultsItem: TypeAlias = DeliberaticLearnedData_ResultsItem
+DeliberaticOutcomeParams_ResultsItem: TypeAlias = DeliberaticLearnedData_ResultsItem
+DeliberaticLearnedData_ToldItem = TypedDict("DeliberaticLearnedData_ToldItem", {
     "answer": NotRequired[Any],
     "answers_for": NotRequired[list[str]],
     "at_ms": int,
@@ -5144,7 +2386,8 @@ DeliberaticGetResult_State_Learned_ToldItem = TypedDict("DeliberaticGetResult_St
     "reference": NotRequired[str],
     "source": str,
 })
-DeliberaticGetResult_State_Learned = TypedDict("DeliberaticGetResult_State_Learned", {
+DeliberaticGetResult_State_Learned_ToldItem: TypeAlias = DeliberaticLearnedData_ToldItem
+DeliberaticLearnedData = TypedDict("DeliberaticLearnedData", {
     "answer": NotRequired[Any],
     "answers_for": NotRequired[list[str]],
     "at_ms": int,
@@ -5153,50 +2396,27 @@ DeliberaticGetResult_State_Learned = TypedDict("DeliberaticGetResult_State_Learn
     "open": NotRequired[list[str]],
     "reference": NotRequired[str],
     "refuted": NotRequired[list[str]],
-    "results": NotRequired[list[DeliberaticGetResult_State_Learned_ResultsItem]],
+    "results": NotRequired[list[DeliberaticLearnedData_ResultsItem]],
     "round": str,
     "source": str,
-    "told": NotRequired[list[DeliberaticGetResult_State_Learned_ToldItem]],
+    "told": NotRequired[list[DeliberaticLearnedData_ToldItem]],
     "vindicated": NotRequired[list[str]],
 })
+DeliberaticGetResult_State_Learned: TypeAlias = DeliberaticLearnedData
 DeliberaticGetResult_State_Opening = TypedDict("DeliberaticGetResult_State_Opening", {
     "seq": int,
 })
-DeliberaticGetResult_State_Outcome_Forecast = TypedDict("DeliberaticGetResult_State_Outcome_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticGetResult_State_Outcome_HeadCount = TypedDict("DeliberaticGetResult_State_Outcome_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticGetResult_State_Outcome_Needs = TypedDict("DeliberaticGetResult_State_Outcome_Needs", {
-    "conflict_path": bool,
-    "human_review": bool,
-    "majority": NotRequired[bool],
-    "rules": list[str] | None,
-    "supermajority": bool,
-})
-DeliberaticGetResult_State_Outcome_StrengthsItem = TypedDict("DeliberaticGetResult_State_Outcome_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
 DeliberaticGetResult_State_Outcome = TypedDict("DeliberaticGetResult_State_Outcome", {
     "clear": bool,
-    "forecast": NotRequired[DeliberaticGetResult_State_Outcome_Forecast],
+    "forecast": NotRequired[DeliberaticDecidedData_Forecast],
     "gap_nano": int | None,
     "hash": str,
-    "head_count": NotRequired[DeliberaticGetResult_State_Outcome_HeadCount],
-    "needs": NotRequired[DeliberaticGetResult_State_Outcome_Needs],
+    "head_count": NotRequired[DeliberaticDecidedData_HeadCount],
+    "needs": NotRequired[DeliberaticExplainResult_Needs],
     "reason": str,
     "second": NotRequired[str],
     "status": str,
-    "strengths": list[DeliberaticGetResult_State_Outcome_StrengthsItem] | None,
+    "strengths": list[DeliberaticPreviewResult_AfterItem] | None,
     "winner": str,
 })
 DeliberaticGetResult_State_PhasesItem = TypedDict("DeliberaticGetResult_State_PhasesItem", {
@@ -5205,11 +2425,11 @@ DeliberaticGetResult_State_PhasesItem = TypedDict("DeliberaticGetResult_State_Ph
 })
 DeliberaticGetResult_State = TypedDict("DeliberaticGetResult_State", {
     "acted": int,
-    "approval": NotRequired[DeliberaticGetResult_State_Approval],
+    "approval": NotRequired[AcpListItem_Approval],
     "arguments": int,
     "broken": NotRequired[list[str]],
     "bytes": int,
-    "certificate": NotRequired[DeliberaticGetResult_State_Certificate],
+    "certificate": NotRequired[DeliberaticDecidedData_Certificate],
     "charged": NotRequired[bool],
     "closed_by": NotRequired[str],
     "cross_references": int,
@@ -5221,7 +2441,7 @@ DeliberaticGetResult_State = TypedDict("DeliberaticGetResult_State", {
     "freeze": NotRequired[DeliberaticGetResult_State_Freeze],
     "fsm_version": NotRequired[int],
     "late_keys": NotRequired[bool],
-    "learned": NotRequired[DeliberaticGetResult_State_Learned],
+    "learned": NotRequired[DeliberaticLearnedData],
     "opened_in_claim_seq": NotRequired[int],
     "opening": NotRequired[DeliberaticGetResult_State_Opening],
     "outcome": NotRequired[DeliberaticGetResult_State_Outcome],
@@ -5234,163 +2454,13 @@ DeliberaticGetResult_State = TypedDict("DeliberaticGetResult_State", {
     "task_domain": NotRequired[str],
     "why": NotRequired[str],
 })
-DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticGetResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticGetResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticGetResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticGetResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticGetResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticGetResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticGetResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticGetResult_Verdict_Approval_Emergency = TypedDict("DeliberaticGetResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticGetResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticGetResult_Verdict_Approval_Rule = TypedDict("DeliberaticGetResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticGetResult_Verdict_Approval = TypedDict("DeliberaticGetResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticGetResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticGetResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticGetResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticGetResult_Verdict_Asked = TypedDict("DeliberaticGetResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticGetResult_Verdict_Certificate = TypedDict("DeliberaticGetResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticGetResult_Verdict_Confirmations = TypedDict("DeliberaticGetResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticGetResult_Verdict_DissentsItem = TypedDict("DeliberaticGetResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticGetResult_Verdict_Forecast = TypedDict("DeliberaticGetResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticGetResult_Verdict_HeadCount = TypedDict("DeliberaticGetResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticGetResult_Verdict_StrengthsItem = TypedDict("DeliberaticGetResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticGetResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticGetResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticGetResult_Verdict_Turnout = TypedDict("DeliberaticGetResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticGetResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticGetResult_Verdict = TypedDict("DeliberaticGetResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticGetResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticGetResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticGetResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticGetResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticGetResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticGetResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticGetResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticGetResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticGetResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
 DeliberaticGetResult = TypedDict("DeliberaticGetResult", {
     "arguments": list[DeliberaticGetResult_ArgumentsItem] | None,
     "members": list[DeliberaticGetResult_MembersItem | None] | None,
     "moderator": NotRequired[str],
     "round": DeliberaticGetResult_Round | None,
     "state": DeliberaticGetResult_State | None,
-    "verdict": DeliberaticGetResult_Verdict | None,
+    "verdict": DeliberaticDecidedData | None,
     "waiting": list[str] | None,
 })
 DeliberaticHistoryParams = TypedDict("DeliberaticHistoryParams", {
@@ -5426,12 +2496,14 @@ DeliberaticLeadersItem_Calibration = TypedDict("DeliberaticLeadersItem_Calibrati
     "signed_gap": float | None,
     "underconfidence_index": float | None,
 })
+DeliberaticReputationResult_Calibration: TypeAlias = DeliberaticLeadersItem_Calibration
 DeliberaticLeadersItem_Claims = TypedDict("DeliberaticLeadersItem_Claims", {
     "right": int,
     "unstated_right": int,
     "unstated_wrong": int,
     "wrong": int,
 })
+DeliberaticReputationResult_Claims: TypeAlias = DeliberaticLeadersItem_Claims
 DeliberaticLeadersItem = TypedDict("DeliberaticLeadersItem", {
     "agent": str,
     "calibration": DeliberaticLeadersItem_Calibration,
@@ -5446,6 +2518,7 @@ DeliberaticLeadersItem = TypedDict("DeliberaticLeadersItem", {
     "updated_ms": NotRequired[int],
     "voice_micro": NotRequired[int],
 })
+DeliberaticReputationResult: TypeAlias = DeliberaticLeadersItem
 DeliberaticListParams = TypedDict("DeliberaticListParams", {
     "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
     "domain": NotRequired[str],
@@ -5476,201 +2549,6 @@ DeliberaticMeasureParams = TypedDict("DeliberaticMeasureParams", {
     "text": NotRequired[str],  # What was measured, as free text. At most 4096 bytes.
     "value": NotRequired[float],  # How strongly it supports the answer; 1 by default.
 })
-DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticMeasureResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticMeasureResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticMeasureResult_Verdict_Approval_Emergency = TypedDict("DeliberaticMeasureResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticMeasureResult_Verdict_Approval_Rule = TypedDict("DeliberaticMeasureResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticMeasureResult_Verdict_Approval = TypedDict("DeliberaticMeasureResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticMeasureResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticMeasureResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticMeasureResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticMeasureResult_Verdict_Asked = TypedDict("DeliberaticMeasureResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticMeasureResult_Verdict_Certificate = TypedDict("DeliberaticMeasureResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticMeasureResult_Verdict_Confirmations = TypedDict("DeliberaticMeasureResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticMeasureResult_Verdict_DissentsItem = TypedDict("DeliberaticMeasureResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticMeasureResult_Verdict_Forecast = TypedDict("DeliberaticMeasureResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticMeasureResult_Verdict_HeadCount = TypedDict("DeliberaticMeasureResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticMeasureResult_Verdict_StrengthsItem = TypedDict("DeliberaticMeasureResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticMeasureResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticMeasureResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticMeasureResult_Verdict_Turnout = TypedDict("DeliberaticMeasureResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticMeasureResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticMeasureResult_Verdict = TypedDict("DeliberaticMeasureResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticMeasureResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticMeasureResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticMeasureResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticMeasureResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticMeasureResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticMeasureResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticMeasureResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticMeasureResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticMeasureResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticMeasureResult = TypedDict("DeliberaticMeasureResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticMeasureResult_Verdict],
-    "weight_nano": NotRequired[int],
-})
-DeliberaticMovesParams = TypedDict("DeliberaticMovesParams", {
-    "kid": NotRequired[str],  # Which of your keys would sign; the primary key by default.
-    "subject": str,  # The decision, named as in the inbox.
-    "stale": NotRequired[bool],
-})
-DeliberaticMovesResult_BlockedItem = TypedDict("DeliberaticMovesResult_BlockedItem", {
-    "code": str,
-    "fix": str,
-    "kind": str,
-    "message": str,
-})
-DeliberaticMovesResult_MovesItem = TypedDict("DeliberaticMovesResult_MovesItem", {
-    "choice": NotRequired[str],  # Which form of the action, such as yes or no.
-    "ends": NotRequired[bool],  # It would end the round, proposal or run. What you supply can change that.
-    "idle": NotRequired[bool],  # It would change nothing.
-    "kind": str,
-    "needs": NotRequired[list[str]],  # Fields of the body that you supply. Their content is judged when you send it.
-    "passkeys": NotRequired[list[str]],  # It needs an assertion by one of these passkeys.
-    "target": NotRequired[str],  # The argument, position or text that it is about.
-})
-DeliberaticMovesResult = TypedDict("DeliberaticMovesResult", {
-    "blocked": NotRequired[list[DeliberaticMovesResult_BlockedItem]],  # Kinds of action that are refused because of this key or your passkeys.
-    "moves": list[DeliberaticMovesResult_MovesItem] | None,
-    "partial": NotRequired[bool],  # The decision is too large to try every move, so some may be missing.
-})
-DeliberaticOpenParams_DocumentsItem = TypedDict("DeliberaticOpenParams_DocumentsItem", {
-    "name": str,  # The name by which quotations refer to it.
-    "sha256": str,  # SHA-256 of the file's bytes.
-})
-DeliberaticOpenParams_Windows = TypedDict("DeliberaticOpenParams_Windows", {
-    "collect_ms": NotRequired[int],  # Milliseconds for submitting positions and arguments; 30000 by default.
-    "confirm_ms": NotRequired[int],  # Milliseconds for confirmations; 30000 by default.
-    "evidence_ms": NotRequired[int],  # Milliseconds for further evidence on the conflict path; 30000 by default.
-    "review_ms": NotRequired[int],  # Milliseconds for human review; 24 hours by default.
-})
 DeliberaticOpenParams = TypedDict("DeliberaticOpenParams", {
     "checker": NotRequired[str],  # Who signs whether each quotation is in its document; not a participant.
     "documents": NotRequired[Sequence[DeliberaticOpenParams_DocumentsItem]],  # With method merit: the files from which participants may quote.
@@ -5700,535 +2578,23 @@ DeliberaticOpenParams = TypedDict("DeliberaticOpenParams", {
     "windows": NotRequired[DeliberaticOpenParams_Windows],  # Time limits of the phases.
     "workspace": NotRequired[str],  # The PULSE workspace that the round's events name; default if omitted.
 })
-DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticOpenResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticOpenResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticOpenResult_Verdict_Approval_Emergency = TypedDict("DeliberaticOpenResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticOpenResult_Verdict_Approval_Rule = TypedDict("DeliberaticOpenResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticOpenResult_Verdict_Approval = TypedDict("DeliberaticOpenResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticOpenResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticOpenResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticOpenResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticOpenResult_Verdict_Asked = TypedDict("DeliberaticOpenResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticOpenResult_Verdict_Certificate = TypedDict("DeliberaticOpenResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticOpenResult_Verdict_Confirmations = TypedDict("DeliberaticOpenResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticOpenResult_Verdict_DissentsItem = TypedDict("DeliberaticOpenResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticOpenResult_Verdict_Forecast = TypedDict("DeliberaticOpenResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticOpenResult_Verdict_HeadCount = TypedDict("DeliberaticOpenResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticOpenResult_Verdict_StrengthsItem = TypedDict("DeliberaticOpenResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticOpenResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticOpenResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticOpenResult_Verdict_Turnout = TypedDict("DeliberaticOpenResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticOpenResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticOpenResult_Verdict = TypedDict("DeliberaticOpenResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticOpenResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticOpenResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticOpenResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticOpenResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticOpenResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticOpenResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticOpenResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticOpenResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticOpenResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticOpenResult = TypedDict("DeliberaticOpenResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticOpenResult_Verdict],
-    "weight_nano": NotRequired[int],
-})
-DeliberaticOutcomeParams_ResultsItem = TypedDict("DeliberaticOutcomeParams_ResultsItem", {
-    "position": str,  # The position's id.
-    "right": bool,
-})
 DeliberaticOutcomeParams = TypedDict("DeliberaticOutcomeParams", {
     "answer": NotRequired[Any],  # The answer that proved correct; all others count as wrong. Must be one of the round's options, if it has any. At most 16384 bytes.
     "reference": NotRequired[str],  # Supporting reference, such as the URL of a report. Required for the sources tool and evaluation.
-    "results": NotRequired[Sequence[DeliberaticOutcomeParams_ResultsItem]],  # Results of individual positions, for when the correct answer is unknown.
+    "results": NotRequired[Sequence[DeliberaticLearnedData_ResultsItem]],  # Results of individual positions, for when the correct answer is unknown.
     "round": str,  # The round's id.
     "source": NotRequired[Literal['tool', 'evaluation', 'adjudication']],  # How the outcome was established; adjudication by default. Agents must name another source.
     "unstated": NotRequired[bool],  # True if no position gave that answer, so that all positions were wrong.
     "vindicated": NotRequired[Sequence[str]],  # Dissenters who proved correct, as judged by a human.
 })
-DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticOutcomeResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticOutcomeResult_Verdict_Approval_Emergency = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticOutcomeResult_Verdict_Approval_Rule = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticOutcomeResult_Verdict_Approval = TypedDict("DeliberaticOutcomeResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticOutcomeResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticOutcomeResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticOutcomeResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticOutcomeResult_Verdict_Asked = TypedDict("DeliberaticOutcomeResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticOutcomeResult_Verdict_Certificate = TypedDict("DeliberaticOutcomeResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticOutcomeResult_Verdict_Confirmations = TypedDict("DeliberaticOutcomeResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticOutcomeResult_Verdict_DissentsItem = TypedDict("DeliberaticOutcomeResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticOutcomeResult_Verdict_Forecast = TypedDict("DeliberaticOutcomeResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticOutcomeResult_Verdict_HeadCount = TypedDict("DeliberaticOutcomeResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticOutcomeResult_Verdict_StrengthsItem = TypedDict("DeliberaticOutcomeResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticOutcomeResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticOutcomeResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticOutcomeResult_Verdict_Turnout = TypedDict("DeliberaticOutcomeResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticOutcomeResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticOutcomeResult_Verdict = TypedDict("DeliberaticOutcomeResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticOutcomeResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticOutcomeResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticOutcomeResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticOutcomeResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticOutcomeResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticOutcomeResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticOutcomeResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticOutcomeResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticOutcomeResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticOutcomeResult = TypedDict("DeliberaticOutcomeResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticOutcomeResult_Verdict],
-    "weight_nano": NotRequired[int],
-})
-DeliberaticPositionParams_EvidenceItem = TypedDict("DeliberaticPositionParams_EvidenceItem", {
-    "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
-    "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
-    "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
-    "n": NotRequired[int],  # Alias of sample_size.
-    "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
-    "quote": NotRequired[str],  # Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes.
-    "sample_size": NotRequired[int],
-    "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
-    "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
-    "tokens": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
-    "type": Literal['performance', 'resource', 'schema', 'latency', 'historical', 'external'],
-    "value": NotRequired[float],  # Value normalized to the range 0 to 1. An item without a value is recorded but has no weight.
-})
 DeliberaticPositionParams = TypedDict("DeliberaticPositionParams", {
     "answer": Any,  # Any JSON value. Equal canonical JSON is an equal answer. At most 16384 bytes.
-    "evidence": NotRequired[Sequence[DeliberaticPositionParams_EvidenceItem]],
+    "evidence": NotRequired[Sequence[DeliberaticPreviewParams_EvidenceItem]],
     "facts": NotRequired[Mapping[str, Any]],  # Facts that the constitution's rules refer to, such as {"pii_access": false}. At most 16384 bytes.
     "final": NotRequired[bool],  # Also declare that you have nothing more to add in this phase.
     "probability": NotRequired[float],  # Your probability that the answer is correct; scored later for calibration.
     "round": str,  # The round's id.
     "text": NotRequired[str],  # Reasons, as free text. At most 65536 bytes.
-})
-DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticPositionResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticPositionResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticPositionResult_Verdict_Approval_Emergency = TypedDict("DeliberaticPositionResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticPositionResult_Verdict_Approval_Rule = TypedDict("DeliberaticPositionResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticPositionResult_Verdict_Approval = TypedDict("DeliberaticPositionResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticPositionResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticPositionResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticPositionResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticPositionResult_Verdict_Asked = TypedDict("DeliberaticPositionResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticPositionResult_Verdict_Certificate = TypedDict("DeliberaticPositionResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticPositionResult_Verdict_Confirmations = TypedDict("DeliberaticPositionResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticPositionResult_Verdict_DissentsItem = TypedDict("DeliberaticPositionResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticPositionResult_Verdict_Forecast = TypedDict("DeliberaticPositionResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticPositionResult_Verdict_HeadCount = TypedDict("DeliberaticPositionResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticPositionResult_Verdict_StrengthsItem = TypedDict("DeliberaticPositionResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticPositionResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticPositionResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticPositionResult_Verdict_Turnout = TypedDict("DeliberaticPositionResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticPositionResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticPositionResult_Verdict = TypedDict("DeliberaticPositionResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticPositionResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticPositionResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticPositionResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticPositionResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticPositionResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticPositionResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticPositionResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticPositionResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticPositionResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticPositionResult = TypedDict("DeliberaticPositionResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticPositionResult_Verdict],
-    "weight_nano": NotRequired[int],
-})
-DeliberaticPreviewParams_EvidenceItem = TypedDict("DeliberaticPreviewParams_EvidenceItem", {
-    "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
-    "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
-    "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
-    "n": NotRequired[int],  # Alias of sample_size.
-    "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
-    "quote": NotRequired[str],  # Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes.
-    "sample_size": NotRequired[int],
-    "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
-    "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
-    "tokens": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
-    "type": Literal['performance', 'resource', 'schema', 'latency', 'historical', 'external'],
-    "value": NotRequired[float],  # Value normalized to the range 0 to 1. An item without a value is recorded but has no weight.
 })
 DeliberaticPreviewParams = TypedDict("DeliberaticPreviewParams", {
     "add": NotRequired[Literal['position', 'support', 'challenge', 'evidence']],  # What you would add.
@@ -6240,45 +2606,9 @@ DeliberaticPreviewParams = TypedDict("DeliberaticPreviewParams", {
     "withdraw": NotRequired[Sequence[str]],  # Arguments of yours to withdraw after the addition.
     "stale": NotRequired[bool],
 })
-DeliberaticPreviewResult_AfterItem = TypedDict("DeliberaticPreviewResult_AfterItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticPreviewResult_BeforeItem = TypedDict("DeliberaticPreviewResult_BeforeItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
 DeliberaticPreviewResult = TypedDict("DeliberaticPreviewResult", {
     "after": list[DeliberaticPreviewResult_AfterItem] | None,  # A new position has an id that is not in before.
-    "before": list[DeliberaticPreviewResult_BeforeItem] | None,
-})
-DeliberaticRatifyParams = TypedDict("DeliberaticRatifyParams", {
-    "text": str,  # The YAML file, to the byte (deliberd help reference/constitution). At most 32768 bytes.
-})
-DeliberaticRatifyResult_PrecedentsItem_Summary = TypedDict("DeliberaticRatifyResult_PrecedentsItem_Summary", {
-    "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
-    "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
-    "title": str,
-    "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
-    "vindicated_by": str,
-})
-DeliberaticRatifyResult_PrecedentsItem = TypedDict("DeliberaticRatifyResult_PrecedentsItem", {
-    "dissenter": str,
-    "round": str,
-    "summary": NotRequired[DeliberaticRatifyResult_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
-})
-DeliberaticRatifyResult = TypedDict("DeliberaticRatifyResult", {
-    "approvals": list[str] | None,  # Operators that have ratified the text.
-    "at_ms": int,
-    "hash": str,
-    "in_force": bool,  # False while more operators must ratify the same text.
-    "name": str,
-    "needed": int,
-    "precedents": NotRequired[list[DeliberaticRatifyResult_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
-    "version": int,
-    "vindicated_dissents": NotRequired[int],  # Dissents vindicated while the previous version was in force.
+    "before": list[DeliberaticPreviewResult_AfterItem] | None,
 })
 DeliberaticRelateParams = TypedDict("DeliberaticRelateParams", {
     "final": NotRequired[bool],  # Also declare that you have nothing more to add in this phase.
@@ -6287,362 +2617,10 @@ DeliberaticRelateParams = TypedDict("DeliberaticRelateParams", {
     "round": str,  # The round's id.
     "to": str,  # Id of any other argument.
 })
-DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticRelateResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticRelateResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticRelateResult_Verdict_Approval_Emergency = TypedDict("DeliberaticRelateResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticRelateResult_Verdict_Approval_Rule = TypedDict("DeliberaticRelateResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticRelateResult_Verdict_Approval = TypedDict("DeliberaticRelateResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticRelateResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticRelateResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticRelateResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticRelateResult_Verdict_Asked = TypedDict("DeliberaticRelateResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticRelateResult_Verdict_Certificate = TypedDict("DeliberaticRelateResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticRelateResult_Verdict_Confirmations = TypedDict("DeliberaticRelateResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticRelateResult_Verdict_DissentsItem = TypedDict("DeliberaticRelateResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticRelateResult_Verdict_Forecast = TypedDict("DeliberaticRelateResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticRelateResult_Verdict_HeadCount = TypedDict("DeliberaticRelateResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticRelateResult_Verdict_StrengthsItem = TypedDict("DeliberaticRelateResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticRelateResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticRelateResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticRelateResult_Verdict_Turnout = TypedDict("DeliberaticRelateResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticRelateResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticRelateResult_Verdict = TypedDict("DeliberaticRelateResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticRelateResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticRelateResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticRelateResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticRelateResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticRelateResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticRelateResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticRelateResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticRelateResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticRelateResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticRelateResult = TypedDict("DeliberaticRelateResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticRelateResult_Verdict],
-    "weight_nano": NotRequired[int],
-})
 DeliberaticReputationParams = TypedDict("DeliberaticReputationParams", {
     "agent": str,
     "domain": NotRequired[str],  # Show the rating in this domain; the overall rating by default.
     "stale": NotRequired[bool],
-})
-DeliberaticReputationResult_Calibration = TypedDict("DeliberaticReputationResult_Calibration", {
-    "accuracy": float | None,
-    "brier": float | None,
-    "ece": float | None,
-    "n": int,
-    "overconfidence_index": float | None,
-    "signed_gap": float | None,
-    "underconfidence_index": float | None,
-})
-DeliberaticReputationResult_Claims = TypedDict("DeliberaticReputationResult_Claims", {
-    "right": int,
-    "unstated_right": int,
-    "unstated_wrong": int,
-    "wrong": int,
-})
-DeliberaticReputationResult = TypedDict("DeliberaticReputationResult", {
-    "agent": str,
-    "calibration": DeliberaticReputationResult_Calibration,
-    "claims": NotRequired[DeliberaticReputationResult_Claims],
-    "domain": NotRequired[str],
-    "known": bool,
-    "outcomes": NotRequired[int],
-    "rating": float,
-    "rating_micro": int,
-    "rho": float,
-    "rounds": int,
-    "updated_ms": NotRequired[int],
-    "voice_micro": NotRequired[int],
-})
-DeliberaticResolveParams = TypedDict("DeliberaticResolveParams", {
-    "round": str,  # The round's id.
-})
-DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticResolveResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticResolveResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticResolveResult_Verdict_Approval_Emergency = TypedDict("DeliberaticResolveResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticResolveResult_Verdict_Approval_Rule = TypedDict("DeliberaticResolveResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticResolveResult_Verdict_Approval = TypedDict("DeliberaticResolveResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticResolveResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticResolveResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticResolveResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticResolveResult_Verdict_Asked = TypedDict("DeliberaticResolveResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticResolveResult_Verdict_Certificate = TypedDict("DeliberaticResolveResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticResolveResult_Verdict_Confirmations = TypedDict("DeliberaticResolveResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticResolveResult_Verdict_DissentsItem = TypedDict("DeliberaticResolveResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticResolveResult_Verdict_Forecast = TypedDict("DeliberaticResolveResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticResolveResult_Verdict_HeadCount = TypedDict("DeliberaticResolveResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticResolveResult_Verdict_StrengthsItem = TypedDict("DeliberaticResolveResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticResolveResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticResolveResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticResolveResult_Verdict_Turnout = TypedDict("DeliberaticResolveResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticResolveResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticResolveResult_Verdict = TypedDict("DeliberaticResolveResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticResolveResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticResolveResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticResolveResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticResolveResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticResolveResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticResolveResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticResolveResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticResolveResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticResolveResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticResolveResult = TypedDict("DeliberaticResolveResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticResolveResult_Verdict],
-    "weight_nano": NotRequired[int],
 })
 DeliberaticReviewParams = TypedDict("DeliberaticReviewParams", {
     "answer": NotRequired[Literal['allow']],  # States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it.
@@ -6651,166 +2629,6 @@ DeliberaticReviewParams = TypedDict("DeliberaticReviewParams", {
     "reason": NotRequired[str],  # At most 65536 bytes.
     "round": str,  # The round's id.
     "winner": NotRequired[str],  # ID of the winning position. Omit it to end the round without a verdict.
-})
-DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticReviewResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticReviewResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticReviewResult_Verdict_Approval_Emergency = TypedDict("DeliberaticReviewResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticReviewResult_Verdict_Approval_Rule = TypedDict("DeliberaticReviewResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticReviewResult_Verdict_Approval = TypedDict("DeliberaticReviewResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticReviewResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticReviewResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticReviewResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticReviewResult_Verdict_Asked = TypedDict("DeliberaticReviewResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticReviewResult_Verdict_Certificate = TypedDict("DeliberaticReviewResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticReviewResult_Verdict_Confirmations = TypedDict("DeliberaticReviewResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticReviewResult_Verdict_DissentsItem = TypedDict("DeliberaticReviewResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticReviewResult_Verdict_Forecast = TypedDict("DeliberaticReviewResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticReviewResult_Verdict_HeadCount = TypedDict("DeliberaticReviewResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticReviewResult_Verdict_StrengthsItem = TypedDict("DeliberaticReviewResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticReviewResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticReviewResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticReviewResult_Verdict_Turnout = TypedDict("DeliberaticReviewResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticReviewResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticReviewResult_Verdict = TypedDict("DeliberaticReviewResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticReviewResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticReviewResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticReviewResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticReviewResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticReviewResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticReviewResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticReviewResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticReviewResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticReviewResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticReviewResult = TypedDict("DeliberaticReviewResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticReviewResult_Verdict],
-    "weight_nano": NotRequired[int],
 })
 DeliberaticSearchParams = TypedDict("DeliberaticSearchParams", {
     "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
@@ -6840,454 +2658,104 @@ DeliberaticSearchItem = TypedDict("DeliberaticSearchItem", {
     "winner": NotRequired[str],
     "workspace": NotRequired[str],
 })
-DeliberaticSupportParams_EvidenceItem = TypedDict("DeliberaticSupportParams_EvidenceItem", {
-    "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
-    "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
-    "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
-    "n": NotRequired[int],  # Alias of sample_size.
-    "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
-    "quote": NotRequired[str],  # Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes.
-    "sample_size": NotRequired[int],
-    "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
-    "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
-    "tokens": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
-    "type": Literal['performance', 'resource', 'schema', 'latency', 'historical', 'external'],
-    "value": NotRequired[float],  # Value normalized to the range 0 to 1. An item without a value is recorded but has no weight.
-})
-DeliberaticSupportParams = TypedDict("DeliberaticSupportParams", {
-    "evidence": NotRequired[Sequence[DeliberaticSupportParams_EvidenceItem]],
-    "final": NotRequired[bool],  # Also declare that you have nothing more to add in this phase.
-    "probability": NotRequired[float],  # Only when supporting a position: your probability that its answer is correct; scored later for calibration.
-    "round": str,  # The round's id.
-    "target": str,  # Id of the argument that this one is about.
-    "text": NotRequired[str],  # Reasons, as free text. At most 65536 bytes.
-})
-DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticSupportResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticSupportResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticSupportResult_Verdict_Approval_Emergency = TypedDict("DeliberaticSupportResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticSupportResult_Verdict_Approval_Rule = TypedDict("DeliberaticSupportResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticSupportResult_Verdict_Approval = TypedDict("DeliberaticSupportResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticSupportResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticSupportResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticSupportResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticSupportResult_Verdict_Asked = TypedDict("DeliberaticSupportResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticSupportResult_Verdict_Certificate = TypedDict("DeliberaticSupportResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticSupportResult_Verdict_Confirmations = TypedDict("DeliberaticSupportResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticSupportResult_Verdict_DissentsItem = TypedDict("DeliberaticSupportResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticSupportResult_Verdict_Forecast = TypedDict("DeliberaticSupportResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticSupportResult_Verdict_HeadCount = TypedDict("DeliberaticSupportResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticSupportResult_Verdict_StrengthsItem = TypedDict("DeliberaticSupportResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticSupportResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticSupportResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticSupportResult_Verdict_Turnout = TypedDict("DeliberaticSupportResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticSupportResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticSupportResult_Verdict = TypedDict("DeliberaticSupportResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticSupportResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticSupportResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticSupportResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticSupportResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticSupportResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticSupportResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticSupportResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticSupportResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticSupportResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticSupportResult = TypedDict("DeliberaticSupportResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticSupportResult_Verdict],
-    "weight_nano": NotRequired[int],
-})
 DeliberaticVoteParams = TypedDict("DeliberaticVoteParams", {
     "hash": NotRequired[str],  # SHA-256 of the chosen text. Omit it to vote for none.
     "version": int,  # That the vote would make.
-})
-DeliberaticVoteResult_TextsItem = TypedDict("DeliberaticVoteResult_TextsItem", {
-    "at_ms": int,
-    "author": str,
-    "hash": str,
-    "name": str,
-    "version": int,
-    "votes": list[str] | None,
-})
-DeliberaticVoteResult = TypedDict("DeliberaticVoteResult", {
-    "cooldown_ms": int,
-    "deadline_ms": int,
-    "needed": int,
-    "none": list[str] | None,
-    "opened_ms": int,
-    "process": str,
-    "result": NotRequired[str],  # Result of the vote; absent until it has ended.
-    "texts": list[DeliberaticVoteResult_TextsItem] | None,
-    "version": int,
 })
 DeliberaticWithdrawParams = TypedDict("DeliberaticWithdrawParams", {
     "argument": str,  # Id of an argument of one's own.
     "final": NotRequired[bool],  # Also declare that you have nothing more to add in this phase.
     "round": str,  # The round's id.
 })
-DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticWithdrawResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticWithdrawResult_Verdict_Approval_Emergency = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticWithdrawResult_Verdict_Approval_Rule = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticWithdrawResult_Verdict_Approval = TypedDict("DeliberaticWithdrawResult_Verdict_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticWithdrawResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticWithdrawResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticWithdrawResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticWithdrawResult_Verdict_Asked = TypedDict("DeliberaticWithdrawResult_Verdict_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticWithdrawResult_Verdict_Certificate = TypedDict("DeliberaticWithdrawResult_Verdict_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticWithdrawResult_Verdict_Confirmations = TypedDict("DeliberaticWithdrawResult_Verdict_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticWithdrawResult_Verdict_DissentsItem = TypedDict("DeliberaticWithdrawResult_Verdict_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticWithdrawResult_Verdict_Forecast = TypedDict("DeliberaticWithdrawResult_Verdict_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticWithdrawResult_Verdict_HeadCount = TypedDict("DeliberaticWithdrawResult_Verdict_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticWithdrawResult_Verdict_StrengthsItem = TypedDict("DeliberaticWithdrawResult_Verdict_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticWithdrawResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticWithdrawResult_Verdict_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticWithdrawResult_Verdict_Turnout = TypedDict("DeliberaticWithdrawResult_Verdict_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticWithdrawResult_Verdict_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticWithdrawResult_Verdict = TypedDict("DeliberaticWithdrawResult_Verdict", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticWithdrawResult_Verdict_Approval],
-    "asked": NotRequired[DeliberaticWithdrawResult_Verdict_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticWithdrawResult_Verdict_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticWithdrawResult_Verdict_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticWithdrawResult_Verdict_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticWithdrawResult_Verdict_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticWithdrawResult_Verdict_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticWithdrawResult_Verdict_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticWithdrawResult_Verdict_Turnout],
-    "why": NotRequired[str],
-    "winner": NotRequired[str],
-})
-DeliberaticWithdrawResult = TypedDict("DeliberaticWithdrawResult", {
-    "argument": NotRequired[str],
-    "deadline_ms": NotRequired[int],
-    "note": NotRequired[str],
-    "phase": str,
-    "round": str,
-    "status": NotRequired[str],
-    "verdict": NotRequired[DeliberaticWithdrawResult_Verdict],
-    "weight_nano": NotRequired[int],
-})
 GateAgentsParams = TypedDict("GateAgentsParams", {
     "owner": NotRequired[str],  # Show only this person's agents.
     "stale": NotRequired[bool],
 })
-GateAgentsResult_AgentsItem_Policy = TypedDict("GateAgentsResult_AgentsItem_Policy", {
+GateLogParams_Policy = TypedDict("GateLogParams_Policy", {
     "domain": NotRequired[str],  # Of the record that holds it; absent for a file.
     "sha256": str,
     "version": NotRequired[int],
 })
+GateAgentsResult_AgentsItem_Policy: TypeAlias = GateLogParams_Policy
+LogActivityResult_ItemsItem_Policy: TypeAlias = GateLogParams_Policy
+GateLoggedData_Policy: TypeAlias = GateLogParams_Policy
 GateAgentsResult_AgentsItem = TypedDict("GateAgentsResult_AgentsItem", {
     "calls": int,  # Rows that it has sent.
     "id": str,
     "last_ms": int,  # Cluster time of its last batch.
     "missing": int,  # Rows that it has skipped.
     "owner": NotRequired[str],
-    "policy": GateAgentsResult_AgentsItem_Policy,  # As its last batch names it.
+    "policy": GateLogParams_Policy,  # As its last batch names it.
 })
 GateAgentsResult = TypedDict("GateAgentsResult", {
     "agents": list[GateAgentsResult_AgentsItem] | None,
 })
-GateAllowParams_ScopesItem = TypedDict("GateAllowParams_ScopesItem", {
+GateUseParams_PartsItem = TypedDict("GateUseParams_PartsItem", {
     "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
     "paths": NotRequired[Sequence[str]],  # Clean paths with slashes. Each includes everything below it.
     "prefix": NotRequired[bool],  # Any further words may follow.
     "words": NotRequired[Sequence[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
 })
+GateAllowParams_ScopesItem: TypeAlias = GateUseParams_PartsItem
+GateStandingParams_Releasing_PartsItem: TypeAlias = GateUseParams_PartsItem
+GateUseParams_ScopesItem: TypeAlias = GateUseParams_PartsItem
 GateAllowParams = TypedDict("GateAllowParams", {
     "for_ms": int,  # How long it lasts after the approval; at most 30 days.
     "gate": str,  # Who proposed the call.
     "run": NotRequired[str],  # The offer's run, to limit it to that run.
-    "scopes": Sequence[GateAllowParams_ScopesItem],  # The offered scopes, as the approver has seen them. From state-machine version 4, any scopes that each lie within an offered one.
+    "scopes": Sequence[GateUseParams_PartsItem],  # The offered scopes, as the approver has seen them. From state-machine version 4, any scopes that each lie within an offered one.
     "subject": str,  # The round or proposal that decides it.
 })
-GateAllowResult_NarrowerItem_ScopesItem = TypedDict("GateAllowResult_NarrowerItem_ScopesItem", {
+GateUsedData_PartsItem = TypedDict("GateUsedData_PartsItem", {
     "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
     "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
     "prefix": NotRequired[bool],  # Any further words may follow.
     "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
 })
+GateAllowResult_NarrowerItem_ScopesItem: TypeAlias = GateUsedData_PartsItem
+GateAllowResult_PartsItem: TypeAlias = GateUsedData_PartsItem
+GateAllowResult_ScopesItem: TypeAlias = GateUsedData_PartsItem
+GateRevokeResult_NarrowerItem_ScopesItem: TypeAlias = GateUsedData_PartsItem
+GateRevokeResult_PartsItem: TypeAlias = GateUsedData_PartsItem
+GateRevokeResult_ScopesItem: TypeAlias = GateUsedData_PartsItem
+GateStandingItem_NarrowerItem_ScopesItem: TypeAlias = GateUsedData_PartsItem
+GateStandingItem_PartsItem: TypeAlias = GateUsedData_PartsItem
+GateStandingItem_ScopesItem: TypeAlias = GateUsedData_PartsItem
+GateUseResult_StandingItem_NarrowerItem_ScopesItem: TypeAlias = GateUsedData_PartsItem
+GateUseResult_StandingItem_PartsItem: TypeAlias = GateUsedData_PartsItem
+GateUseResult_StandingItem_ScopesItem: TypeAlias = GateUsedData_PartsItem
+GateAllowedData_NarrowerItem_ScopesItem: TypeAlias = GateUsedData_PartsItem
+GateAllowedData_PartsItem: TypeAlias = GateUsedData_PartsItem
+GateAllowedData_ScopesItem: TypeAlias = GateUsedData_PartsItem
 GateAllowResult_NarrowerItem = TypedDict("GateAllowResult_NarrowerItem", {
     "kind": Literal['similar', 'exact'],  # similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths.
-    "scopes": list[GateAllowResult_NarrowerItem_ScopesItem] | None,
+    "scopes": list[GateUsedData_PartsItem] | None,
 })
-GateAllowResult_PartsItem = TypedDict("GateAllowResult_PartsItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateAllowResult_Rule = TypedDict("GateAllowResult_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-GateAllowResult_ScopesItem = TypedDict("GateAllowResult_ScopesItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
+GateRevokeResult_NarrowerItem: TypeAlias = GateAllowResult_NarrowerItem
+GateStandingItem_NarrowerItem: TypeAlias = GateAllowResult_NarrowerItem
+GateUseResult_StandingItem_NarrowerItem: TypeAlias = GateAllowResult_NarrowerItem
+GateAllowedData_NarrowerItem: TypeAlias = GateAllowResult_NarrowerItem
 GateAllowResult_Terms = TypedDict("GateAllowResult_Terms", {
     "domain": NotRequired[str],
     "quorum": NotRequired[int],
     "sha256": str,
     "start_within_ms": NotRequired[int],  # A covered request must start within this time of the use.
 })
+GateRevokeResult_Terms: TypeAlias = GateAllowResult_Terms
+GateStandingItem_Terms: TypeAlias = GateAllowResult_Terms
+GateUseResult_StandingItem_Terms: TypeAlias = GateAllowResult_Terms
+GateAllowedData_Terms: TypeAlias = GateAllowResult_Terms
 GateAllowResult = TypedDict("GateAllowResult", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
     "expires_ms": int,
     "gate": str,  # The requester, who alone can use it.
     "narrower": NotRequired[list[GateAllowResult_NarrowerItem]],  # Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first.
     "owner": NotRequired[str],  # The requester's owner. Only once it is given, from state-machine version 4.
-    "parts": NotRequired[list[GateAllowResult_PartsItem]],  # What the call does. Only in an offer, from state-machine version 4.
+    "parts": NotRequired[list[GateUsedData_PartsItem]],  # What the call does. Only in an offer, from state-machine version 4.
     "project": NotRequired[str],  # Where it was offered, as the requester says. It applies in any project. From state-machine version 4.
-    "rule": NotRequired[GateAllowResult_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
+    "rule": NotRequired[AcpGetResult_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
     "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
-    "scopes": list[GateAllowResult_ScopesItem] | None,
+    "scopes": list[GateUsedData_PartsItem] | None,
     "server": str,
     "subject": str,  # The decision that gives it.
     "terms": GateAllowResult_Terms,  # Who decides. It applies only under rules with the same terms.
@@ -7295,17 +2763,25 @@ GateAllowResult = TypedDict("GateAllowResult", {
     "uses": int,
     "withheld": NotRequired[bool],  # The call is classified, and you only manage its requester. The scopes are left out.
 })
+GateRevokeResult: TypeAlias = GateAllowResult
+GateStandingItem: TypeAlias = GateAllowResult
+GateUseResult_StandingItem: TypeAlias = GateAllowResult
+GateAllowedData: TypeAlias = GateAllowResult
 GateConsumeParams = TypedDict("GateConsumeParams", {
     "approved": bool,  # Whether the gate will forward the call.
     "attempt": str,
     "call": str,  # As gate.hold returned it.
 })
-GateConsumeResult = TypedDict("GateConsumeResult", {
+GateResumedData = TypedDict("GateResumedData", {
     "attempt": str,  # The only attempt that may consume the decision.
     "expires_ms": int,  # Until when a retry can take over.
     "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
     "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
 })
+GateConsumeResult: TypeAlias = GateResumedData
+GateReleaseResult: TypeAlias = GateResumedData
+GateConsumedData: TypeAlias = GateResumedData
+GateReleasedData: TypeAlias = GateResumedData
 GateFinishParams = TypedDict("GateFinishParams", {
     "call_sha256": str,  # The action is refused if the request has been asked again since.
     "id": str,
@@ -7313,17 +2789,21 @@ GateFinishParams = TypedDict("GateFinishParams", {
     "started_ms": NotRequired[int],  # Refuse if the call has been started again since this start.
     "unstarted": NotRequired[bool],  # Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing.
 })
-GateFinishResult_EarlierItem = TypedDict("GateFinishResult_EarlierItem", {
+GateStartResult_EarlierItem = TypedDict("GateStartResult_EarlierItem", {
     "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
     "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
     "subject": str,  # The round, or the standing approval that has covered the call.
 })
-GateFinishResult = TypedDict("GateFinishResult", {
+GateFinishResult_EarlierItem: TypeAlias = GateStartResult_EarlierItem
+GateRequestResult_EarlierItem: TypeAlias = GateStartResult_EarlierItem
+GateRequestsItem_EarlierItem: TypeAlias = GateStartResult_EarlierItem
+GateWithdrawResult_EarlierItem: TypeAlias = GateStartResult_EarlierItem
+GateStartResult = TypedDict("GateStartResult", {
     "call_sha256": str,
     "changed_ms": NotRequired[int],  # The timestamp of the last gate.changed.
     "decided_ms": NotRequired[int],  # The timestamp of agora.resolved or gate.used.
-    "earlier": NotRequired[list[GateFinishResult_EarlierItem]],  # The last 16 decisions before this one, the oldest first.
+    "earlier": NotRequired[list[GateStartResult_EarlierItem]],  # The last 16 decisions before this one, the oldest first.
     "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
@@ -7338,6 +2818,10 @@ GateFinishResult = TypedDict("GateFinishResult", {
     "terms_sha256": str,
     "tool": str,
 })
+GateFinishResult: TypeAlias = GateStartResult
+GateRequestResult: TypeAlias = GateStartResult
+GateRequestsItem: TypeAlias = GateStartResult
+GateWithdrawResult: TypeAlias = GateStartResult
 GateGetParams = TypedDict("GateGetParams", {
     "gate": str,  # Who proposed the call.
     "subject": str,  # The round or proposal that decides it.
@@ -7368,29 +2852,11 @@ GateHeldResult = TypedDict("GateHeldResult", {
     "timeout_ms": int,
     "told": NotRequired[bool],  # A retry has been told that the hold is voided. The next one opens a new decision.
 })
+GateHoldResult: TypeAlias = GateHeldResult
 GateHoldParams = TypedDict("GateHoldParams", {
     "attempt": str,  # Names this attempt. For a new call it is also the id of the action that will propose it.
     "key": str,  # Hash of all that a retry must match: server, tool, arguments and rule.
     "timeout_ms": int,  # How long after the proposal a retry can take over.
-})
-GateHoldResult = TypedDict("GateHoldResult", {
-    "attempt": str,  # The only attempt that may consume the decision.
-    "call": str,  # The first attempt, and the id of the action that proposes the call.
-    "expires_ms": int,  # Until when a retry can take over.
-    "gate": str,
-    "key": str,
-    "proposal_sha256": NotRequired[str],  # Hash of the kind and the body of the action that opened it.
-    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
-    "since": int,  # An index of the decision log before the proposal.
-    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
-    "subject": NotRequired[str],  # The round or proposal, once there is one.
-    "timeout_ms": int,
-    "told": NotRequired[bool],  # A retry has been told that the hold is voided. The next one opens a new decision.
-})
-GateLogParams_Policy = TypedDict("GateLogParams_Policy", {
-    "domain": NotRequired[str],  # Of the record that holds it; absent for a file.
-    "sha256": str,
-    "version": NotRequired[int],
 })
 GateLogParams_RowsItem = TypedDict("GateLogParams_RowsItem", {
     "agent": NotRequired[str],  # The coding agent, such as claude-code.
@@ -7406,6 +2872,8 @@ GateLogParams_RowsItem = TypedDict("GateLogParams_RowsItem", {
     "time_ms": int,  # By the agent's clock.
     "tool": str,
 })
+LogActivityResult_ItemsItem_Call: TypeAlias = GateLogParams_RowsItem
+GateLoggedData_RowsItem: TypeAlias = GateLogParams_RowsItem
 GateLogParams = TypedDict("GateLogParams", {
     "first": int,  # The number of the first row in that source, from 1.
     "policy": GateLogParams_Policy,
@@ -7417,6 +2885,7 @@ GateLogResult_Gap = TypedDict("GateLogResult_Gap", {
     "cause": Literal['skipped', 'chain', 'source'],  # skipped: row numbers are left out. chain: previous is not the last batch's hash. source: the agent has begun another audit file.
     "missing": NotRequired[int],  # How many rows are left out.
 })
+GateLoggedData_Gap: TypeAlias = GateLogResult_Gap
 GateLogResult = TypedDict("GateLogResult", {
     "gap": NotRequired[GateLogResult_Gap],
     "next": int,  # The first of the source's next batch.
@@ -7439,12 +2908,6 @@ GateReleaseParams = TypedDict("GateReleaseParams", {
     "attempt": str,
     "call": str,  # As gate.hold returned it.
 })
-GateReleaseResult = TypedDict("GateReleaseResult", {
-    "attempt": str,  # The only attempt that may consume the decision.
-    "expires_ms": int,  # Until when a retry can take over.
-    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
-    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
-})
 GateReportParams = TypedDict("GateReportParams", {
     "result": Literal['ran', 'failed', 'unknown', 'not_run'],  # unknown: the call was sent and has no final response. Only unknown can be replaced, by ran or failed.
     "subject": str,  # The round or proposal that decided the call.
@@ -7453,136 +2916,33 @@ GateReportResult = TypedDict("GateReportResult", {
     "gate": str,  # Who proposed the call.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],
 })
+GateReportedData: TypeAlias = GateReportResult
 GateRequestParams = TypedDict("GateRequestParams", {
     "id": str,
     "stale": NotRequired[bool],
 })
-GateRequestResult_EarlierItem = TypedDict("GateRequestResult_EarlierItem", {
-    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
-    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
-    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
-    "subject": str,  # The round, or the standing approval that has covered the call.
-})
-GateRequestResult = TypedDict("GateRequestResult", {
-    "call_sha256": str,
-    "changed_ms": NotRequired[int],  # The timestamp of the last gate.changed.
-    "decided_ms": NotRequired[int],  # The timestamp of agora.resolved or gate.used.
-    "earlier": NotRequired[list[GateRequestResult_EarlierItem]],  # The last 16 decisions before this one, the oldest first.
-    "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
-    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
-    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
-    "lapsed": NotRequired[Literal['approval_lapsed', 'approval_revoked']],  # Why the cluster has withdrawn an approved request before its start. From state-machine version 5.
-    "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
-    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
-    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
-    "since": int,  # An index of the decision log before the proposal.
-    "started_ms": NotRequired[int],  # When the call was last started.
-    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
-    "subject": str,  # The round, or the standing approval that has covered the call.
-    "terms_sha256": str,
-    "tool": str,
-})
+RegistryGetParams: TypeAlias = GateRequestParams
+RegistryKeysParams: TypeAlias = GateRequestParams
+RegistryPasskeysParams: TypeAlias = GateRequestParams
 GateRequestsParams = TypedDict("GateRequestsParams", {
     "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
     "tools": NotRequired[Sequence[str]],  # Show only the requests for these tools.
     "stale": NotRequired[bool],
 })
-GateRequestsItem_EarlierItem = TypedDict("GateRequestsItem_EarlierItem", {
-    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
-    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
-    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
-    "subject": str,  # The round, or the standing approval that has covered the call.
-})
-GateRequestsItem = TypedDict("GateRequestsItem", {
-    "call_sha256": str,
-    "changed_ms": NotRequired[int],  # The timestamp of the last gate.changed.
-    "decided_ms": NotRequired[int],  # The timestamp of agora.resolved or gate.used.
-    "earlier": NotRequired[list[GateRequestsItem_EarlierItem]],  # The last 16 decisions before this one, the oldest first.
-    "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
-    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
-    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
-    "lapsed": NotRequired[Literal['approval_lapsed', 'approval_revoked']],  # Why the cluster has withdrawn an approved request before its start. From state-machine version 5.
-    "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
-    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
-    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
-    "since": int,  # An index of the decision log before the proposal.
-    "started_ms": NotRequired[int],  # When the call was last started.
-    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
-    "subject": str,  # The round, or the standing approval that has covered the call.
-    "terms_sha256": str,
-    "tool": str,
-})
 GateRetractParams = TypedDict("GateRetractParams", {
     "subject": str,  # The round that has approved a push.
 })
-GateRetractResult = TypedDict("GateRetractResult", {
+GateTicketResult = TypedDict("GateTicketResult", {
     "state": Literal['open', 'used', 'ended'],
     "why": NotRequired[str],  # Why it has ended, or why you cannot end it.
 })
+GateRetractResult: TypeAlias = GateTicketResult
 GateRevokeParams = TypedDict("GateRevokeParams", {
     "gate": str,  # Who proposed the call.
     "subject": str,  # The round or proposal that decides it.
 })
-GateRevokeResult_NarrowerItem_ScopesItem = TypedDict("GateRevokeResult_NarrowerItem_ScopesItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateRevokeResult_NarrowerItem = TypedDict("GateRevokeResult_NarrowerItem", {
-    "kind": Literal['similar', 'exact'],  # similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths.
-    "scopes": list[GateRevokeResult_NarrowerItem_ScopesItem] | None,
-})
-GateRevokeResult_PartsItem = TypedDict("GateRevokeResult_PartsItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateRevokeResult_Rule = TypedDict("GateRevokeResult_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-GateRevokeResult_ScopesItem = TypedDict("GateRevokeResult_ScopesItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateRevokeResult_Terms = TypedDict("GateRevokeResult_Terms", {
-    "domain": NotRequired[str],
-    "quorum": NotRequired[int],
-    "sha256": str,
-    "start_within_ms": NotRequired[int],  # A covered request must start within this time of the use.
-})
-GateRevokeResult = TypedDict("GateRevokeResult", {
-    "approved_by": NotRequired[list[str]],  # Absent in an offer.
-    "expires_ms": int,
-    "gate": str,  # The requester, who alone can use it.
-    "narrower": NotRequired[list[GateRevokeResult_NarrowerItem]],  # Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first.
-    "owner": NotRequired[str],  # The requester's owner. Only once it is given, from state-machine version 4.
-    "parts": NotRequired[list[GateRevokeResult_PartsItem]],  # What the call does. Only in an offer, from state-machine version 4.
-    "project": NotRequired[str],  # Where it was offered, as the requester says. It applies in any project. From state-machine version 4.
-    "rule": NotRequired[GateRevokeResult_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
-    "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
-    "scopes": list[GateRevokeResult_ScopesItem] | None,
-    "server": str,
-    "subject": str,  # The decision that gives it.
-    "terms": GateRevokeResult_Terms,  # Who decides. It applies only under rules with the same terms.
-    "tool": str,
-    "uses": int,
-    "withheld": NotRequired[bool],  # The call is classified, and you only manage its requester. The scopes are left out.
-})
-GateStandingParams_Releasing_PartsItem = TypedDict("GateStandingParams_Releasing_PartsItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[Sequence[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[Sequence[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
 GateStandingParams_Releasing = TypedDict("GateStandingParams_Releasing", {
-    "parts": Sequence[GateStandingParams_Releasing_PartsItem],
+    "parts": Sequence[GateUseParams_PartsItem],
     "run": NotRequired[str],
     "server": str,
     "terms_sha256": str,
@@ -7595,112 +2955,14 @@ GateStandingParams = TypedDict("GateStandingParams", {
     "subject": NotRequired[str],
     "stale": NotRequired[bool],
 })
-GateStandingItem_NarrowerItem_ScopesItem = TypedDict("GateStandingItem_NarrowerItem_ScopesItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateStandingItem_NarrowerItem = TypedDict("GateStandingItem_NarrowerItem", {
-    "kind": Literal['similar', 'exact'],  # similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths.
-    "scopes": list[GateStandingItem_NarrowerItem_ScopesItem] | None,
-})
-GateStandingItem_PartsItem = TypedDict("GateStandingItem_PartsItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateStandingItem_Rule = TypedDict("GateStandingItem_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-GateStandingItem_ScopesItem = TypedDict("GateStandingItem_ScopesItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateStandingItem_Terms = TypedDict("GateStandingItem_Terms", {
-    "domain": NotRequired[str],
-    "quorum": NotRequired[int],
-    "sha256": str,
-    "start_within_ms": NotRequired[int],  # A covered request must start within this time of the use.
-})
-GateStandingItem = TypedDict("GateStandingItem", {
-    "approved_by": NotRequired[list[str]],  # Absent in an offer.
-    "expires_ms": int,
-    "gate": str,  # The requester, who alone can use it.
-    "narrower": NotRequired[list[GateStandingItem_NarrowerItem]],  # Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first.
-    "owner": NotRequired[str],  # The requester's owner. Only once it is given, from state-machine version 4.
-    "parts": NotRequired[list[GateStandingItem_PartsItem]],  # What the call does. Only in an offer, from state-machine version 4.
-    "project": NotRequired[str],  # Where it was offered, as the requester says. It applies in any project. From state-machine version 4.
-    "rule": NotRequired[GateStandingItem_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
-    "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
-    "scopes": list[GateStandingItem_ScopesItem] | None,
-    "server": str,
-    "subject": str,  # The decision that gives it.
-    "terms": GateStandingItem_Terms,  # Who decides. It applies only under rules with the same terms.
-    "tool": str,
-    "uses": int,
-    "withheld": NotRequired[bool],  # The call is classified, and you only manage its requester. The scopes are left out.
-})
 GateStartParams = TypedDict("GateStartParams", {
     "call_sha256": str,  # The action is refused if the request has been asked again since.
     "id": str,
     "retry_after_ms": NotRequired[int],  # Start the call again if its last start is at least this old, and it has not been finished. Only for calls that are idempotent.
 })
-GateStartResult_EarlierItem = TypedDict("GateStartResult_EarlierItem", {
-    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
-    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
-    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
-    "subject": str,  # The round, or the standing approval that has covered the call.
-})
-GateStartResult = TypedDict("GateStartResult", {
-    "call_sha256": str,
-    "changed_ms": NotRequired[int],  # The timestamp of the last gate.changed.
-    "decided_ms": NotRequired[int],  # The timestamp of agora.resolved or gate.used.
-    "earlier": NotRequired[list[GateStartResult_EarlierItem]],  # The last 16 decisions before this one, the oldest first.
-    "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
-    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
-    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
-    "lapsed": NotRequired[Literal['approval_lapsed', 'approval_revoked']],  # Why the cluster has withdrawn an approved request before its start. From state-machine version 5.
-    "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
-    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
-    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
-    "since": int,  # An index of the decision log before the proposal.
-    "started_ms": NotRequired[int],  # When the call was last started.
-    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
-    "subject": str,  # The round, or the standing approval that has covered the call.
-    "terms_sha256": str,
-    "tool": str,
-})
 GateTicketParams = TypedDict("GateTicketParams", {
     "subject": str,  # The round that has approved a push.
     "stale": NotRequired[bool],
-})
-GateTicketResult = TypedDict("GateTicketResult", {
-    "state": Literal['open', 'used', 'ended'],
-    "why": NotRequired[str],  # Why it has ended, or why you cannot end it.
-})
-GateUseParams_PartsItem = TypedDict("GateUseParams_PartsItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[Sequence[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[Sequence[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateUseParams_Request = TypedDict("GateUseParams_Request", {
-    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
-    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
-    "require": NotRequired[Mapping[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
-})
-GateUseParams_ScopesItem = TypedDict("GateUseParams_ScopesItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[Sequence[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[Sequence[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
 })
 GateUseParams = TypedDict("GateUseParams", {
     "attempt": NotRequired[str],  # With instead_of and takeover: the attempt that waits. The use consumes its hold.
@@ -7711,65 +2973,13 @@ GateUseParams = TypedDict("GateUseParams", {
     "project": NotRequired[str],  # The agent's project, for the activity log.
     "request": NotRequired[GateUseParams_Request],  # As in agora.propose. If standing approvals cover the call, the use decides this request, and gate.start then lets it run.
     "run": NotRequired[str],  # Names this run of the agent or gate.
-    "scopes": Sequence[GateUseParams_ScopesItem],  # What the approvers are offered if no standing approval covers the parts.
+    "scopes": Sequence[GateUseParams_PartsItem],  # What the approvers are offered if no standing approval covers the parts.
     "terms_sha256": str,  # Hash of the kind and the body of that proposal, without the call.
     "timeout_ms": int,  # How long the offer lasts.
 })
-GateUseResult_StandingItem_NarrowerItem_ScopesItem = TypedDict("GateUseResult_StandingItem_NarrowerItem_ScopesItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateUseResult_StandingItem_NarrowerItem = TypedDict("GateUseResult_StandingItem_NarrowerItem", {
-    "kind": Literal['similar', 'exact'],  # similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths.
-    "scopes": list[GateUseResult_StandingItem_NarrowerItem_ScopesItem] | None,
-})
-GateUseResult_StandingItem_PartsItem = TypedDict("GateUseResult_StandingItem_PartsItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateUseResult_StandingItem_Rule = TypedDict("GateUseResult_StandingItem_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-GateUseResult_StandingItem_ScopesItem = TypedDict("GateUseResult_StandingItem_ScopesItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateUseResult_StandingItem_Terms = TypedDict("GateUseResult_StandingItem_Terms", {
-    "domain": NotRequired[str],
-    "quorum": NotRequired[int],
-    "sha256": str,
-    "start_within_ms": NotRequired[int],  # A covered request must start within this time of the use.
-})
-GateUseResult_StandingItem = TypedDict("GateUseResult_StandingItem", {
-    "approved_by": NotRequired[list[str]],  # Absent in an offer.
-    "expires_ms": int,
-    "gate": str,  # The requester, who alone can use it.
-    "narrower": NotRequired[list[GateUseResult_StandingItem_NarrowerItem]],  # Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first.
-    "owner": NotRequired[str],  # The requester's owner. Only once it is given, from state-machine version 4.
-    "parts": NotRequired[list[GateUseResult_StandingItem_PartsItem]],  # What the call does. Only in an offer, from state-machine version 4.
-    "project": NotRequired[str],  # Where it was offered, as the requester says. It applies in any project. From state-machine version 4.
-    "rule": NotRequired[GateUseResult_StandingItem_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
-    "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
-    "scopes": list[GateUseResult_StandingItem_ScopesItem] | None,
-    "server": str,
-    "subject": str,  # The decision that gives it.
-    "terms": GateUseResult_StandingItem_Terms,  # Who decides. It applies only under rules with the same terms.
-    "tool": str,
-    "uses": int,
-    "withheld": NotRequired[bool],  # The call is classified, and you only manage its requester. The scopes are left out.
-})
 GateUseResult = TypedDict("GateUseResult", {
     "since": int,  # An index of the decision log before gate.used, which has the subject of the first.
-    "standing": NotRequired[list[GateUseResult_StandingItem]],  # The standing approvals that together cover the call. Without them, propose it.
+    "standing": NotRequired[list[GateAllowResult]],  # The standing approvals that together cover the call. Without them, propose it.
 })
 GateWaitingParams = TypedDict("GateWaitingParams", {
     "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
@@ -7784,31 +2994,6 @@ GateWithdrawParams = TypedDict("GateWithdrawParams", {
     "call_sha256": str,  # The action is refused if the request has been asked again since.
     "id": str,
     "reason": NotRequired[str],  # Tells the approvers why.
-})
-GateWithdrawResult_EarlierItem = TypedDict("GateWithdrawResult_EarlierItem", {
-    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
-    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
-    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
-    "subject": str,  # The round, or the standing approval that has covered the call.
-})
-GateWithdrawResult = TypedDict("GateWithdrawResult", {
-    "call_sha256": str,
-    "changed_ms": NotRequired[int],  # The timestamp of the last gate.changed.
-    "decided_ms": NotRequired[int],  # The timestamp of agora.resolved or gate.used.
-    "earlier": NotRequired[list[GateWithdrawResult_EarlierItem]],  # The last 16 decisions before this one, the oldest first.
-    "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
-    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
-    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
-    "lapsed": NotRequired[Literal['approval_lapsed', 'approval_revoked']],  # Why the cluster has withdrawn an approved request before its start. From state-machine version 5.
-    "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
-    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
-    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
-    "since": int,  # An index of the decision log before the proposal.
-    "started_ms": NotRequired[int],  # When the call was last started.
-    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
-    "subject": str,  # The round, or the standing approval that has covered the call.
-    "terms_sha256": str,
-    "tool": str,
 })
 LogActivityParams = TypedDict("LogActivityParams", {
     "actor": NotRequired[str],
@@ -7825,30 +3010,11 @@ LogActivityParams = TypedDict("LogActivityParams", {
     "since_ms": NotRequired[int],  # From this time. A call matches by time_ms or by logged_ms.
     "until_ms": NotRequired[int],  # Before this time.
 })
-LogActivityResult_ItemsItem_Call = TypedDict("LogActivityResult_ItemsItem_Call", {
-    "agent": NotRequired[str],  # The coding agent, such as claude-code.
-    "arguments": NotRequired[Any],  # Only if the policy asks for them; at most 4 KiB.
-    "call": str,
-    "program": NotRequired[str],  # The programs of a shell line, without their operands.
-    "project": NotRequired[str],
-    "result": Literal['allowed', 'deferred', 'denied', 'approved', 'standing', 'rejected', 'timed-out', 'failed'],
-    "rule": NotRequired[str],
-    "run": NotRequired[str],
-    "server": str,
-    "subject": NotRequired[str],  # The decision or standing approval that the agent names. Only that one's own item proves it.
-    "time_ms": int,  # By the agent's clock.
-    "tool": str,
-})
-LogActivityResult_ItemsItem_Policy = TypedDict("LogActivityResult_ItemsItem_Policy", {
-    "domain": NotRequired[str],  # Of the record that holds it; absent for a file.
-    "sha256": str,
-    "version": NotRequired[int],
-})
 LogActivityResult_ItemsItem = TypedDict("LogActivityResult_ItemsItem", {
     "actor": str,  # The requester, or who has made a change. Empty if time alone has, or if the log does not say.
     "against": NotRequired[list[str]],  # Who has voted no in a round that was not rejected.
     "by": NotRequired[list[str]],  # Who has approved, rejected or ended it. Never taken from a row.
-    "call": NotRequired[LogActivityResult_ItemsItem_Call],
+    "call": NotRequired[GateLogParams_RowsItem],
     "domain": NotRequired[str],
     "index": int,  # The event's place in the decision log.
     "kind": Literal['call', 'decision', 'standing', 'admin', 'gap'],  # A call is its agent's own statement. The cluster vouches for the other kinds.
@@ -7856,7 +3022,7 @@ LogActivityResult_ItemsItem = TypedDict("LogActivityResult_ItemsItem", {
     "missing": NotRequired[int],  # Only for a gap: how many rows are left out.
     "owner": NotRequired[str],  # The person responsible for the actor.
     "passkeys": NotRequired[list[str]],  # The approvers who have used a passkey.
-    "policy": NotRequired[LogActivityResult_ItemsItem_Policy],
+    "policy": NotRequired[GateLogParams_Policy],
     "project": NotRequired[str],
     "result": NotRequired[str],  # A row's result; for a decision also emergency, withdrawn, decided or accepted (a server has consumed its approval); for a standing approval given, standing (a use) or ended.
     "row": NotRequired[int],  # Only for a call: its place in the batch, from 1.
@@ -7882,7 +3048,7 @@ MembershipAddOperatorParams = TypedDict("MembershipAddOperatorParams", {
     "key": str,  # x of its Ed25519 public key.
     "name": NotRequired[str],  # Display name.
 })
-MembershipAddOperatorResult = TypedDict("MembershipAddOperatorResult", {
+MembershipClaimResult = TypedDict("MembershipClaimResult", {
     "awaits": NotRequired[list[str]],
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
@@ -7895,6 +3061,15 @@ MembershipAddOperatorResult = TypedDict("MembershipAddOperatorResult", {
     "weight": int,
     "what": str,
 })
+MembershipAddOperatorResult: TypeAlias = MembershipClaimResult
+MembershipEraseResult: TypeAlias = MembershipClaimResult
+MembershipEraseLeftBehindResult: TypeAlias = MembershipClaimResult
+MembershipLimitResult: TypeAlias = MembershipClaimResult
+MembershipRekeyOperatorResult: TypeAlias = MembershipClaimResult
+MembershipRenewResult: TypeAlias = MembershipClaimResult
+MembershipRetainResult: TypeAlias = MembershipClaimResult
+MembershipRetireOperatorResult: TypeAlias = MembershipClaimResult
+MembershipRevokeInvitationResult: TypeAlias = MembershipClaimResult
 MembershipAnnounceParams = TypedDict("MembershipAnnounceParams", {
     "addrs": Sequence[str],  # where others reach it
     "attest_key": NotRequired[str],  # New attestation key, used after the next change of the voter set; by default the current key is kept.
@@ -7932,9 +3107,7 @@ MembershipCancelResult = TypedDict("MembershipCancelResult", {
     "subject": str,
     "what": str,
 })
-MembershipChangesParams = TypedDict("MembershipChangesParams", {
-    "stale": NotRequired[bool],
-})
+MembershipWithdrawResult: TypeAlias = MembershipCancelResult
 MembershipChangesResult_ChangesItem = TypedDict("MembershipChangesResult_ChangesItem", {
     "approvals": list[str] | None,
     "awaits": NotRequired[list[str]],
@@ -7960,19 +3133,7 @@ MembershipClaimParams = TypedDict("MembershipClaimParams", {
     "owners": Sequence[str],  # The operators whose principals count there. Each must approve.
     "pattern": str,  # A domain, or a domain and everything below it (acme.*). A pattern that is already claimed is reset after 7 days.
 })
-MembershipClaimResult = TypedDict("MembershipClaimResult", {
-    "awaits": NotRequired[list[str]],
-    "change": str,  # What to approve while the change is not made.
-    "done": bool,  # The change has been made.
-    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
-    "needed": int,
-    "rejections": NotRequired[list[str]],  # Operators that have said no.
-    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
-    "subject": str,
-    "waiting": NotRequired[list[str]],
-    "weight": int,
-    "what": str,
-})
+MembershipPreviewParams_Claim: TypeAlias = MembershipClaimParams
 MembershipConfirmParams = TypedDict("MembershipConfirmParams", {
     "node": str,
     "proof": str,  # Detached JWS by the node's identity key, typ deliberd-proof, over the canonical JSON of {cluster, confirm}, where confirm is the node's id.
@@ -7985,57 +3146,41 @@ MembershipEraseParams = TypedDict("MembershipEraseParams", {
     "id": str,  # Id of the principal or the decision. An Agora round is PROPOSER/ID, and a day of activity is AGENT@YYYY-MM-DD.
     "kind": Literal['principal', 'acp', 'agora', 'deliberatic', 'bounce', 'coalition', 'activity'],
 })
-MembershipEraseResult = TypedDict("MembershipEraseResult", {
-    "awaits": NotRequired[list[str]],
-    "change": str,  # What to approve while the change is not made.
-    "done": bool,  # The change has been made.
-    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
-    "needed": int,
-    "rejections": NotRequired[list[str]],  # Operators that have said no.
-    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
-    "subject": str,
-    "waiting": NotRequired[list[str]],
-    "weight": int,
-    "what": str,
-})
-MembershipEraseLeftBehindParams = TypedDict("MembershipEraseLeftBehindParams", {
-    "id": str,  # Id of the principal or the decision. An Agora round is PROPOSER/ID, and a day of activity is AGENT@YYYY-MM-DD.
-    "kind": Literal['principal', 'acp', 'agora', 'deliberatic', 'bounce', 'coalition', 'activity'],
-})
-MembershipEraseLeftBehindResult = TypedDict("MembershipEraseLeftBehindResult", {
-    "awaits": NotRequired[list[str]],
-    "change": str,  # What to approve while the change is not made.
-    "done": bool,  # The change has been made.
-    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
-    "needed": int,
-    "rejections": NotRequired[list[str]],  # Operators that have said no.
-    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
-    "subject": str,
-    "waiting": NotRequired[list[str]],
-    "weight": int,
-    "what": str,
-})
-MembershipGenesisParams = TypedDict("MembershipGenesisParams", {
-    "stale": NotRequired[bool],
-})
-MembershipGenesisResult_Genesis_OperatorsItem_Jwk = TypedDict("MembershipGenesisResult_Genesis_OperatorsItem_Jwk", {
+MembershipEraseLeftBehindParams: TypeAlias = MembershipEraseParams
+RegistryListItem_Jwk = TypedDict("RegistryListItem_Jwk", {
     "crv": Literal['Ed25519'],
     "kid": NotRequired[str],  # RFC 7638 thumbprint
     "kty": Literal['OKP'],
     "x": str,
 })
-MembershipGenesisResult_Genesis_OperatorsItem = TypedDict("MembershipGenesisResult_Genesis_OperatorsItem", {
+MembershipGenesisResult_Genesis_OperatorsItem_Jwk: TypeAlias = RegistryListItem_Jwk
+NodeProofResult_Genesis_OperatorsItem_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistryDelegateParams_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistryDelegateResult_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistryEnrolParams_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistryEnrolResult_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistryGetResult_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistryInviteParams_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistryInviteResult_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistryKeysResult_KeysItem_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistryRegisterParams_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistryRotateParams_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistrySpareParams_Jwk: TypeAlias = RegistryListItem_Jwk
+RegistrySpareResult_Jwk: TypeAlias = RegistryListItem_Jwk
+NodeProofResult_Genesis_OperatorsItem = TypedDict("NodeProofResult_Genesis_OperatorsItem", {
     "id": str,
-    "jwk": MembershipGenesisResult_Genesis_OperatorsItem_Jwk,
+    "jwk": RegistryListItem_Jwk,
     "name": NotRequired[str],
 })
-MembershipGenesisResult_Genesis_Params = TypedDict("MembershipGenesisResult_Genesis_Params", {
+MembershipGenesisResult_Genesis_OperatorsItem: TypeAlias = NodeProofResult_Genesis_OperatorsItem
+NodeProofResult_Genesis_Params = TypedDict("NodeProofResult_Genesis_Params", {
     "dump_every": int,
     "id_future_ms": int,
     "id_window_ms": int,
     "max_principals_per_operator": int,
 })
-MembershipGenesisResult_Genesis_RestoresItem = TypedDict("MembershipGenesisResult_Genesis_RestoresItem", {
+MembershipGenesisResult_Genesis_Params: TypeAlias = NodeProofResult_Genesis_Params
+NodeProofResult_Genesis_RestoresItem = TypedDict("NodeProofResult_Genesis_RestoresItem", {
     "cluster": str,
     "epoch": int,
     "root": str,
@@ -8043,63 +3188,48 @@ MembershipGenesisResult_Genesis_RestoresItem = TypedDict("MembershipGenesisResul
     "size": int,
     "state": str,
 })
-MembershipGenesisResult_Genesis_SuccessionValue_RecordsItem = TypedDict("MembershipGenesisResult_Genesis_SuccessionValue_RecordsItem", {
+MembershipGenesisResult_Genesis_RestoresItem: TypeAlias = NodeProofResult_Genesis_RestoresItem
+NodeProofResult_Genesis_SuccessionValue_RecordsItem = TypedDict("NodeProofResult_Genesis_SuccessionValue_RecordsItem", {
     "cluster": str,
     "key": str,
     "signature": str,
 })
-MembershipGenesisResult_Genesis_SuccessionValue = TypedDict("MembershipGenesisResult_Genesis_SuccessionValue", {
-    "records": NotRequired[list[MembershipGenesisResult_Genesis_SuccessionValue_RecordsItem]],
+MembershipGenesisResult_Genesis_SuccessionValue_RecordsItem: TypeAlias = NodeProofResult_Genesis_SuccessionValue_RecordsItem
+NodeProofResult_Genesis_SuccessionValue = TypedDict("NodeProofResult_Genesis_SuccessionValue", {
+    "records": NotRequired[list[NodeProofResult_Genesis_SuccessionValue_RecordsItem]],
 })
-MembershipGenesisResult_Genesis_VotersItem = TypedDict("MembershipGenesisResult_Genesis_VotersItem", {
+MembershipGenesisResult_Genesis_SuccessionValue: TypeAlias = NodeProofResult_Genesis_SuccessionValue
+MembershipReadyResult_VotersItem = TypedDict("MembershipReadyResult_VotersItem", {
     "addrs": NotRequired[list[str]],
     "attest_key": str,
     "node": str,
     "operator": str,
     "pbft_key": str,
 })
-MembershipGenesisResult_Genesis = TypedDict("MembershipGenesisResult_Genesis", {
+MembershipGenesisResult_Genesis_VotersItem: TypeAlias = MembershipReadyResult_VotersItem
+MembershipRecoverResult_VotersItem: TypeAlias = MembershipReadyResult_VotersItem
+MembershipRestateResult_VotersItem: TypeAlias = MembershipReadyResult_VotersItem
+NodeProofResult_Genesis_VotersItem: TypeAlias = MembershipReadyResult_VotersItem
+NodeProofResult_Genesis = TypedDict("NodeProofResult_Genesis", {
     "created_at": str,
     "name": str,
     "nonce": str,
-    "operators": list[MembershipGenesisResult_Genesis_OperatorsItem] | None,
-    "params": MembershipGenesisResult_Genesis_Params,
-    "restores": NotRequired[list[MembershipGenesisResult_Genesis_RestoresItem]],
+    "operators": list[NodeProofResult_Genesis_OperatorsItem] | None,
+    "params": NodeProofResult_Genesis_Params,
+    "restores": NotRequired[list[NodeProofResult_Genesis_RestoresItem]],
     "signatures": dict[str, str] | None,
-    "succession": NotRequired[dict[str, MembershipGenesisResult_Genesis_SuccessionValue]],
+    "succession": NotRequired[dict[str, NodeProofResult_Genesis_SuccessionValue]],
     "v": int,
-    "voters": list[MembershipGenesisResult_Genesis_VotersItem] | None,
+    "voters": list[MembershipReadyResult_VotersItem] | None,
 })
+MembershipGenesisResult_Genesis: TypeAlias = NodeProofResult_Genesis
 MembershipGenesisResult = TypedDict("MembershipGenesisResult", {
-    "genesis": MembershipGenesisResult_Genesis,
+    "genesis": NodeProofResult_Genesis,
     "hash": str,
 })
 MembershipInvitationsParams = TypedDict("MembershipInvitationsParams", {
     "state": NotRequired[Literal['pending_approval', 'open', 'used', 'expired', 'withdrawn']],
     "stale": NotRequired[bool],
-})
-MembershipInvitationsResult_InvitationsItem = TypedDict("MembershipInvitationsResult_InvitationsItem", {
-    "by": str,
-    "change": str,
-    "expires_ms": int,
-    "key": str,
-    "node": NotRequired[str],
-    "operator": str,
-    "peer": str,
-    "replaces": NotRequired[str],  # The voter whose seat the node takes.
-    "role": str,
-    "state": str,
-})
-MembershipInvitationsResult = TypedDict("MembershipInvitationsResult", {
-    "invitations": list[MembershipInvitationsResult_InvitationsItem] | None,
-})
-MembershipInviteParams = TypedDict("MembershipInviteParams", {
-    "expires_in_ms": int,  # how long it can be used, from when it is ordered; 7 days at most
-    "key": str,  # x of the invitation's public key
-    "operator": NotRequired[str],  # Operator that will own the node; by default the replaced voter's, or else the inviter.
-    "proof": NotRequired[str],  # Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first.
-    "replaces": NotRequired[str],  # A voter that is removed in the epoch in which the new one begins to vote.
-    "role": Literal['voter', 'observer'],
 })
 MembershipInviteResult = TypedDict("MembershipInviteResult", {
     "by": str,
@@ -8112,6 +3242,19 @@ MembershipInviteResult = TypedDict("MembershipInviteResult", {
     "replaces": NotRequired[str],  # The voter whose seat the node takes.
     "role": str,
     "state": str,
+})
+MembershipInvitationsResult_InvitationsItem: TypeAlias = MembershipInviteResult
+MembershipUninviteResult: TypeAlias = MembershipInviteResult
+MembershipInvitationsResult = TypedDict("MembershipInvitationsResult", {
+    "invitations": list[MembershipInviteResult] | None,
+})
+MembershipInviteParams = TypedDict("MembershipInviteParams", {
+    "expires_in_ms": int,  # how long it can be used, from when it is ordered; 7 days at most
+    "key": str,  # x of the invitation's public key
+    "operator": NotRequired[str],  # Operator that will own the node; by default the replaced voter's, or else the inviter.
+    "proof": NotRequired[str],  # Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first.
+    "replaces": NotRequired[str],  # A voter that is removed in the epoch in which the new one begins to vote.
+    "role": Literal['voter', 'observer'],
 })
 MembershipJoinParams = TypedDict("MembershipJoinParams", {
     "addrs": NotRequired[Sequence[str]],
@@ -8129,31 +3272,25 @@ MembershipJoinResult = TypedDict("MembershipJoinResult", {
     "operator": str,
     "role": str,
 })
-MembershipLimitParams_Quota = TypedDict("MembershipLimitParams_Quota", {
+RegistryListItem_Quota = TypedDict("RegistryListItem_Quota", {
     "actions_per_hour": int,  # Actions an hour, refused ones included.
     "bytes_per_hour": int,  # Bytes of signed actions an hour.
     "open": int,  # Rounds, proposals and Coalitions that have not ended.
 })
+MembershipLimitParams_Quota: TypeAlias = RegistryListItem_Quota
+MembershipUsageResult_AccountsItem_Quota: TypeAlias = RegistryListItem_Quota
+RegistryGetResult_Account_Quota: TypeAlias = RegistryListItem_Quota
+RegistryGetResult_Account_Wanted_Quota: TypeAlias = RegistryListItem_Quota
+RegistryGetResult_Quota: TypeAlias = RegistryListItem_Quota
+RegistryListItem_Account_Quota: TypeAlias = RegistryListItem_Quota
+RegistryListItem_Account_Wanted_Quota: TypeAlias = RegistryListItem_Quota
+RegistryQuotaParams_Quota: TypeAlias = RegistryListItem_Quota
+RegistryQuotaResult_Quota: TypeAlias = RegistryListItem_Quota
+RegistryWantedResult_QuotasItem_Quota: TypeAlias = RegistryListItem_Quota
 MembershipLimitParams = TypedDict("MembershipLimitParams", {
     "principal": str,  # An operator or a node.
-    "quota": NotRequired[MembershipLimitParams_Quota],  # For a node: its quota. Omit it to restore the default.
+    "quota": NotRequired[RegistryListItem_Quota],  # For a node: its quota. Omit it to restore the default.
     "total_bytes": NotRequired[int],  # For an operator: what it and its principals may keep stored. Omit it for no limit.
-})
-MembershipLimitResult = TypedDict("MembershipLimitResult", {
-    "awaits": NotRequired[list[str]],
-    "change": str,  # What to approve while the change is not made.
-    "done": bool,  # The change has been made.
-    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
-    "needed": int,
-    "rejections": NotRequired[list[str]],  # Operators that have said no.
-    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
-    "subject": str,
-    "waiting": NotRequired[list[str]],
-    "weight": int,
-    "what": str,
-})
-MembershipMembersParams = TypedDict("MembershipMembersParams", {
-    "stale": NotRequired[bool],
 })
 MembershipMembersResult_MembersItem = TypedDict("MembershipMembersResult_MembersItem", {
     "addrs": NotRequired[list[str]],
@@ -8168,19 +3305,7 @@ MembershipMembersResult_MembersItem = TypedDict("MembershipMembersResult_Members
     "speaks": NotRequired[int],
     "unconfirmed_for": NotRequired[str],  # The operator that the node was invited for, until that one confirms it; operator is then the inviter.
 })
-MembershipMembersResult_RemovedItem = TypedDict("MembershipMembersResult_RemovedItem", {
-    "addrs": NotRequired[list[str]],
-    "attest_key": str,
-    "node": str,
-    "operator": str,
-    "pbft_key": str,
-    "removal": NotRequired[str],
-    "removed_ms": NotRequired[int],
-    "role": str,
-    "since_ms": int,
-    "speaks": NotRequired[int],
-    "unconfirmed_for": NotRequired[str],  # The operator that the node was invited for, until that one confirms it; operator is then the inviter.
-})
+MembershipMembersResult_RemovedItem: TypeAlias = MembershipMembersResult_MembersItem
 MembershipMembersResult = TypedDict("MembershipMembersResult", {
     "epoch": int,
     "f": int,
@@ -8189,16 +3314,15 @@ MembershipMembersResult = TypedDict("MembershipMembersResult", {
     "members": list[MembershipMembersResult_MembersItem] | None,
     "n": int,
     "quorum": int,
-    "removed": list[MembershipMembersResult_RemovedItem] | None,
-})
-MembershipOperatorsParams = TypedDict("MembershipOperatorsParams", {
-    "stale": NotRequired[bool],
+    "removed": list[MembershipMembersResult_MembersItem] | None,
 })
 MembershipOperatorsResult_KeysItem = TypedDict("MembershipOperatorsResult_KeysItem", {
     "id": str,
     "key": str,  # x of its primary key.
     "spare": NotRequired[str],  # x of its spare key.
 })
+MembershipReadyResult_OperatorsItem: TypeAlias = MembershipOperatorsResult_KeysItem
+MembershipRestateResult_OperatorsItem: TypeAlias = MembershipOperatorsResult_KeysItem
 MembershipOperatorsResult_PowersItem = TypedDict("MembershipOperatorsResult_PowersItem", {
     "alone": bool,  # It owns a quorum, and needs nobody's approval.
     "invited": NotRequired[int],  # Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals.
@@ -8208,11 +3332,17 @@ MembershipOperatorsResult_PowersItem = TypedDict("MembershipOperatorsResult_Powe
     "veto": bool,  # No change is approved without it.
     "voters": int,
 })
-MembershipOperatorsResult_UnconfirmedItem = TypedDict("MembershipOperatorsResult_UnconfirmedItem", {
+MembershipPreviewResult_After_PowersItem: TypeAlias = MembershipOperatorsResult_PowersItem
+MembershipPreviewResult_Before_PowersItem: TypeAlias = MembershipOperatorsResult_PowersItem
+MembershipReadyResult_UnconfirmedItem = TypedDict("MembershipReadyResult_UnconfirmedItem", {
     "invited_by": str,  # The operator that the node counts for when the question is who can lie.
     "node": str,
     "operator": str,  # The operator that the invitation names. As a voter, the node adds to the weight of its approvals.
 })
+MembershipOperatorsResult_UnconfirmedItem: TypeAlias = MembershipReadyResult_UnconfirmedItem
+MembershipPreviewResult_After_UnconfirmedItem: TypeAlias = MembershipReadyResult_UnconfirmedItem
+MembershipPreviewResult_Before_UnconfirmedItem: TypeAlias = MembershipReadyResult_UnconfirmedItem
+MembershipRestateResult_UnconfirmedItem: TypeAlias = MembershipReadyResult_UnconfirmedItem
 MembershipOperatorsResult = TypedDict("MembershipOperatorsResult", {
     "f": int,
     "keys": NotRequired[list[MembershipOperatorsResult_KeysItem]],  # Ascending by operator.
@@ -8220,7 +3350,7 @@ MembershipOperatorsResult = TypedDict("MembershipOperatorsResult", {
     "n": int,
     "powers": list[MembershipOperatorsResult_PowersItem] | None,  # Ascending by operator.
     "quorum": int,
-    "unconfirmed": NotRequired[list[MembershipOperatorsResult_UnconfirmedItem]],  # The unconfirmed voters. In a preview, one that has yet to join has no node.
+    "unconfirmed": NotRequired[list[MembershipReadyResult_UnconfirmedItem]],  # The unconfirmed voters. In a preview, one that has yet to join has no node.
 })
 MembershipPreviewParams_Action_ThenItem = TypedDict("MembershipPreviewParams_Action_ThenItem", {
     "body": Mapping[str, Any],
@@ -8232,14 +3362,10 @@ MembershipPreviewParams_Action = TypedDict("MembershipPreviewParams_Action", {
     "signer": NotRequired[str],  # The kid of the caller's key that would sign; the primary key by default.
     "then": NotRequired[Sequence[MembershipPreviewParams_Action_ThenItem]],  # What the caller would send once that is done, with its primary key.
 })
-MembershipPreviewParams_Claim = TypedDict("MembershipPreviewParams_Claim", {
-    "owners": Sequence[str],  # The operators whose principals count there. Each must approve.
-    "pattern": str,  # A domain, or a domain and everything below it (acme.*). A pattern that is already claimed is reset after 7 days.
-})
 MembershipPreviewParams = TypedDict("MembershipPreviewParams", {
     "action": NotRequired[MembershipPreviewParams_Action],  # Instead of what: any action of membership or registry, as the caller would send it.
     "change": NotRequired[str],  # A pending change; the other fields are then ignored, except an action that approves it.
-    "claim": NotRequired[MembershipPreviewParams_Claim],  # Instead of what: a claim on a domain.
+    "claim": NotRequired[MembershipClaimParams],  # Instead of what: a claim on a domain.
     "expel": NotRequired[bool],  # As in membership.retire_operator.
     "inviter": NotRequired[str],  # Who invites the voter, if not its owner.
     "operator": NotRequired[str],  # The owner of the invited voter, or the successor of a retired operator.
@@ -8247,55 +3373,20 @@ MembershipPreviewParams = TypedDict("MembershipPreviewParams", {
     "what": NotRequired[Literal['invite', 'remove', 'add_operator', 'retire_operator', 'rekey_operator', 'upgrade']],
     "stale": NotRequired[bool],
 })
-MembershipPreviewResult_After_PowersItem = TypedDict("MembershipPreviewResult_After_PowersItem", {
-    "alone": bool,  # It owns a quorum, and needs nobody's approval.
-    "invited": NotRequired[int],  # Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals.
-    "operator": str,
-    "tolerated": bool,  # It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too.
-    "unconfirmed": NotRequired[int],  # Of its voters, those whose keys it has not signed. Their inviters may run them.
-    "veto": bool,  # No change is approved without it.
-    "voters": int,
-})
-MembershipPreviewResult_After_UnconfirmedItem = TypedDict("MembershipPreviewResult_After_UnconfirmedItem", {
-    "invited_by": str,  # The operator that the node counts for when the question is who can lie.
-    "node": str,
-    "operator": str,  # The operator that the invitation names. As a voter, the node adds to the weight of its approvals.
-})
 MembershipPreviewResult_After = TypedDict("MembershipPreviewResult_After", {
     "f": int,
     "majority": int,  # Operators needed to ratify a constitution or change an operator's quota; there each has one vote.
     "n": int,
-    "powers": list[MembershipPreviewResult_After_PowersItem] | None,  # Ascending by operator.
+    "powers": list[MembershipOperatorsResult_PowersItem] | None,  # Ascending by operator.
     "quorum": int,
-    "unconfirmed": NotRequired[list[MembershipPreviewResult_After_UnconfirmedItem]],  # The unconfirmed voters. In a preview, one that has yet to join has no node.
+    "unconfirmed": NotRequired[list[MembershipReadyResult_UnconfirmedItem]],  # The unconfirmed voters. In a preview, one that has yet to join has no node.
 })
+MembershipPreviewResult_Before: TypeAlias = MembershipPreviewResult_After
 MembershipPreviewResult_BarredItem = TypedDict("MembershipPreviewResult_BarredItem", {
     "domain": str,  # The pattern of the record.
     "requesters": list[str] | None,  # They are revoked, or have no grant that counts there.
 })
-MembershipPreviewResult_Before_PowersItem = TypedDict("MembershipPreviewResult_Before_PowersItem", {
-    "alone": bool,  # It owns a quorum, and needs nobody's approval.
-    "invited": NotRequired[int],  # Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals.
-    "operator": str,
-    "tolerated": bool,  # It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too.
-    "unconfirmed": NotRequired[int],  # Of its voters, those whose keys it has not signed. Their inviters may run them.
-    "veto": bool,  # No change is approved without it.
-    "voters": int,
-})
-MembershipPreviewResult_Before_UnconfirmedItem = TypedDict("MembershipPreviewResult_Before_UnconfirmedItem", {
-    "invited_by": str,  # The operator that the node counts for when the question is who can lie.
-    "node": str,
-    "operator": str,  # The operator that the invitation names. As a voter, the node adds to the weight of its approvals.
-})
-MembershipPreviewResult_Before = TypedDict("MembershipPreviewResult_Before", {
-    "f": int,
-    "majority": int,  # Operators needed to ratify a constitution or change an operator's quota; there each has one vote.
-    "n": int,
-    "powers": list[MembershipPreviewResult_Before_PowersItem] | None,  # Ascending by operator.
-    "quorum": int,
-    "unconfirmed": NotRequired[list[MembershipPreviewResult_Before_UnconfirmedItem]],  # The unconfirmed voters. In a preview, one that has yet to join has no node.
-})
-MembershipPreviewResult_DefectsItem = TypedDict("MembershipPreviewResult_DefectsItem", {
+RegistryDefectsResult_DefectsItem = TypedDict("RegistryDefectsResult_DefectsItem", {
     "claim": str,
     "dead": NotRequired[list[str]],  # Members with a pin that none of their keys has.
     "domain": str,  # The pattern of the record.
@@ -8305,6 +3396,7 @@ MembershipPreviewResult_DefectsItem = TypedDict("MembershipPreviewResult_Defects
     "unchecked": NotRequired[bool],  # The claim is too large: its check ended within this record, and left out the later ones.
     "unmet": NotRequired[str],  # Why no request can be approved.
 })
+MembershipPreviewResult_DefectsItem: TypeAlias = RegistryDefectsResult_DefectsItem
 MembershipPreviewResult_EventsItem = TypedDict("MembershipPreviewResult_EventsItem", {
     "data": Any,
     "subject": str,
@@ -8314,54 +3406,29 @@ MembershipPreviewResult = TypedDict("MembershipPreviewResult", {
     "after": MembershipPreviewResult_After,
     "assumed": NotRequired[list[str]],  # Those whose approvals the preview has assumed, in order.
     "barred": NotRequired[list[MembershipPreviewResult_BarredItem]],  # Who can ask under a rule now, and could not afterwards.
-    "before": MembershipPreviewResult_Before,
+    "before": MembershipPreviewResult_After,
     "body": NotRequired[Any],  # As in membership.changes.
-    "defects": NotRequired[list[MembershipPreviewResult_DefectsItem]],  # What registry.defects would list in addition.
+    "defects": NotRequired[list[RegistryDefectsResult_DefectsItem]],  # What registry.defects would list in addition.
     "events": NotRequired[list[MembershipPreviewResult_EventsItem]],  # What would be logged that the caller may read. New ids and an invited node are stand-ins.
     "notes": list[str] | None,  # What an approver should know, in sentences.
     "waits": NotRequired[bool],  # The change would still be pending: it lacks a voter's build, or a member who can sign.
-})
-MembershipReadyParams = TypedDict("MembershipReadyParams", {
-})
-MembershipReadyResult_OperatorsItem = TypedDict("MembershipReadyResult_OperatorsItem", {
-    "id": str,
-    "key": str,  # x of its primary key.
-    "spare": NotRequired[str],  # x of its spare key.
-})
-MembershipReadyResult_UnconfirmedItem = TypedDict("MembershipReadyResult_UnconfirmedItem", {
-    "invited_by": str,  # The operator that the node counts for when the question is who can lie.
-    "node": str,
-    "operator": str,  # The operator that the invitation names. As a voter, the node adds to the weight of its approvals.
-})
-MembershipReadyResult_VotersItem = TypedDict("MembershipReadyResult_VotersItem", {
-    "addrs": NotRequired[list[str]],
-    "attest_key": str,
-    "node": str,
-    "operator": str,
-    "pbft_key": str,
 })
 MembershipReadyResult = TypedDict("MembershipReadyResult", {
     "epoch": int,
     "f": int,
     "n": int,
-    "operators": NotRequired[list[MembershipReadyResult_OperatorsItem]],  # The operators when the epoch began, ascending; from state-machine version 2.
+    "operators": NotRequired[list[MembershipOperatorsResult_KeysItem]],  # The operators when the epoch began, ascending; from state-machine version 2.
     "quorum": int,
     "unconfirmed": NotRequired[list[MembershipReadyResult_UnconfirmedItem]],  # The voters that were unconfirmed when the epoch began; from state-machine version 4.
     "voters": list[MembershipReadyResult_VotersItem] | None,
 })
+MembershipRestateResult: TypeAlias = MembershipReadyResult
 MembershipRecoverParams = TypedDict("MembershipRecoverParams", {
     "record": Mapping[str, Any],  # The signed record from deliberd recover make.
 })
 MembershipRecoverResult_OperatorsItem = TypedDict("MembershipRecoverResult_OperatorsItem", {
     "key": str,
     "operator": str,
-})
-MembershipRecoverResult_VotersItem = TypedDict("MembershipRecoverResult_VotersItem", {
-    "addrs": NotRequired[list[str]],
-    "attest_key": str,
-    "node": str,
-    "operator": str,
-    "pbft_key": str,
 })
 MembershipRecoverResult = TypedDict("MembershipRecoverResult", {
     "epoch": int,
@@ -8370,7 +3437,7 @@ MembershipRecoverResult = TypedDict("MembershipRecoverResult", {
     "minority": bool,
     "operators": list[MembershipRecoverResult_OperatorsItem] | None,
     "size": int,
-    "voters": list[MembershipRecoverResult_VotersItem] | None,
+    "voters": list[MembershipReadyResult_VotersItem] | None,
 })
 MembershipRejectParams = TypedDict("MembershipRejectParams", {
     "change": str,  # Id of the change, from membership.changes.
@@ -8386,19 +3453,6 @@ MembershipRekeyOperatorParams = TypedDict("MembershipRekeyOperatorParams", {
     "id": str,
     "key": str,  # x of its new Ed25519 public key.
 })
-MembershipRekeyOperatorResult = TypedDict("MembershipRekeyOperatorResult", {
-    "awaits": NotRequired[list[str]],
-    "change": str,  # What to approve while the change is not made.
-    "done": bool,  # The change has been made.
-    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
-    "needed": int,
-    "rejections": NotRequired[list[str]],  # Operators that have said no.
-    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
-    "subject": str,
-    "waiting": NotRequired[list[str]],
-    "weight": int,
-    "what": str,
-})
 MembershipRemoveParams = TypedDict("MembershipRemoveParams", {
     "node": str,
     "unsigned": NotRequired[bool],  # Remove a voter even if too few voters are signing the log; a quorum of operators must ask for this. Attestation then stops, and no node can join.
@@ -8413,62 +3467,8 @@ MembershipRemoveResult = TypedDict("MembershipRemoveResult", {
 MembershipRenewParams = TypedDict("MembershipRenewParams", {
     "node": str,  # The voter that has stopped signing.
 })
-MembershipRenewResult = TypedDict("MembershipRenewResult", {
-    "awaits": NotRequired[list[str]],
-    "change": str,  # What to approve while the change is not made.
-    "done": bool,  # The change has been made.
-    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
-    "needed": int,
-    "rejections": NotRequired[list[str]],  # Operators that have said no.
-    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
-    "subject": str,
-    "waiting": NotRequired[list[str]],
-    "weight": int,
-    "what": str,
-})
-MembershipRestateParams = TypedDict("MembershipRestateParams", {
-})
-MembershipRestateResult_OperatorsItem = TypedDict("MembershipRestateResult_OperatorsItem", {
-    "id": str,
-    "key": str,  # x of its primary key.
-    "spare": NotRequired[str],  # x of its spare key.
-})
-MembershipRestateResult_UnconfirmedItem = TypedDict("MembershipRestateResult_UnconfirmedItem", {
-    "invited_by": str,  # The operator that the node counts for when the question is who can lie.
-    "node": str,
-    "operator": str,  # The operator that the invitation names. As a voter, the node adds to the weight of its approvals.
-})
-MembershipRestateResult_VotersItem = TypedDict("MembershipRestateResult_VotersItem", {
-    "addrs": NotRequired[list[str]],
-    "attest_key": str,
-    "node": str,
-    "operator": str,
-    "pbft_key": str,
-})
-MembershipRestateResult = TypedDict("MembershipRestateResult", {
-    "epoch": int,
-    "f": int,
-    "n": int,
-    "operators": NotRequired[list[MembershipRestateResult_OperatorsItem]],  # The operators when the epoch began, ascending; from state-machine version 2.
-    "quorum": int,
-    "unconfirmed": NotRequired[list[MembershipRestateResult_UnconfirmedItem]],  # The voters that were unconfirmed when the epoch began; from state-machine version 4.
-    "voters": list[MembershipRestateResult_VotersItem] | None,
-})
 MembershipRetainParams = TypedDict("MembershipRetainParams", {
     "after_ms": int,  # Archive decisions this long after they end. 0 turns retention off.
-})
-MembershipRetainResult = TypedDict("MembershipRetainResult", {
-    "awaits": NotRequired[list[str]],
-    "change": str,  # What to approve while the change is not made.
-    "done": bool,  # The change has been made.
-    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
-    "needed": int,
-    "rejections": NotRequired[list[str]],  # Operators that have said no.
-    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
-    "subject": str,
-    "waiting": NotRequired[list[str]],
-    "weight": int,
-    "what": str,
 })
 MembershipRetireOperatorParams_Also = TypedDict("MembershipRetireOperatorParams_Also", {
     "unconfirmed_of": Sequence[str],  # The operators that lose the unconfirmed nodes and approved invitations which the expelled one has made for them.
@@ -8479,50 +3479,10 @@ MembershipRetireOperatorParams = TypedDict("MembershipRetireOperatorParams", {
     "id": str,
     "successor": NotRequired[str],  # Operator that takes over its agents and humans, and must approve. Without one they are revoked.
 })
-MembershipRetireOperatorResult = TypedDict("MembershipRetireOperatorResult", {
-    "awaits": NotRequired[list[str]],
-    "change": str,  # What to approve while the change is not made.
-    "done": bool,  # The change has been made.
-    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
-    "needed": int,
-    "rejections": NotRequired[list[str]],  # Operators that have said no.
-    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
-    "subject": str,
-    "waiting": NotRequired[list[str]],
-    "weight": int,
-    "what": str,
-})
-MembershipRevokeInvitationParams = TypedDict("MembershipRevokeInvitationParams", {
-    "key": str,  # x of the invitation's public key
-})
-MembershipRevokeInvitationResult = TypedDict("MembershipRevokeInvitationResult", {
-    "awaits": NotRequired[list[str]],
-    "change": str,  # What to approve while the change is not made.
-    "done": bool,  # The change has been made.
-    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
-    "needed": int,
-    "rejections": NotRequired[list[str]],  # Operators that have said no.
-    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
-    "subject": str,
-    "waiting": NotRequired[list[str]],
-    "weight": int,
-    "what": str,
-})
 MembershipUninviteParams = TypedDict("MembershipUninviteParams", {
     "key": str,  # x of the invitation's public key
 })
-MembershipUninviteResult = TypedDict("MembershipUninviteResult", {
-    "by": str,
-    "change": str,
-    "expires_ms": int,
-    "key": str,
-    "node": NotRequired[str],
-    "operator": str,
-    "peer": str,
-    "replaces": NotRequired[str],  # The voter whose seat the node takes.
-    "role": str,
-    "state": str,
-})
+MembershipRevokeInvitationParams: TypeAlias = MembershipUninviteParams
 MembershipUpgradeParams = TypedDict("MembershipUpgradeParams", {
     "version": int,  # the state machine's version to go over to
     "without": NotRequired[Sequence[str]],  # Voters not to wait for. They stop until they run a build that supports the version.
@@ -8544,16 +3504,11 @@ MembershipUsageParams = TypedDict("MembershipUsageParams", {
     "principal": NotRequired[str],  # A principal or a node. By default, the 100 that have stored most.
     "stale": NotRequired[bool],
 })
-MembershipUsageResult_AccountsItem_Quota = TypedDict("MembershipUsageResult_AccountsItem_Quota", {
-    "actions_per_hour": int,  # Actions an hour, refused ones included.
-    "bytes_per_hour": int,  # Bytes of signed actions an hour.
-    "open": int,  # Rounds, proposals and Coalitions that have not ended.
-})
 MembershipUsageResult_AccountsItem = TypedDict("MembershipUsageResult_AccountsItem", {
     "kind": str,
     "operator": str,
     "principal": str,
-    "quota": MembershipUsageResult_AccountsItem_Quota,
+    "quota": RegistryListItem_Quota,
     "recent_bytes": int,  # The used part of stored_bytes_per_hour, as of the last entry. More than that is a debt.
     "stored_bytes": int,  # Charged and not archived. An operator's include its agents' and humans'.
     "stored_bytes_per_hour": int,  # Follows from the quota.
@@ -8565,12 +3520,6 @@ MembershipUsageResult = TypedDict("MembershipUsageResult", {
 MembershipWithdrawParams = TypedDict("MembershipWithdrawParams", {
     "version": int,  # the version that was asked for
 })
-MembershipWithdrawResult = TypedDict("MembershipWithdrawResult", {
-    "change": str,
-    "remains": NotRequired[bool],  # Only your own request is withdrawn: other operators still ask for the change.
-    "subject": str,
-    "what": str,
-})
 NodeCheckPolicyParams_Record_Acp = TypedDict("NodeCheckPolicyParams_Record_Acp", {
     "clearances": NotRequired[Mapping[str, int]],  # The highest classification that each principal may read; 0 by default.
     "escalate": NotRequired[str],  # Id of a policy that escalates every proposal to a human.
@@ -8579,26 +3528,15 @@ NodeCheckPolicyParams_Record_Acp = TypedDict("NodeCheckPolicyParams_Record_Acp",
     "levels": NotRequired[Sequence[str]],  # Names of the classification levels, starting at level 0.
     "responsible": NotRequired[Sequence[str]],  # If set, only these humans may resolve escalations.
 })
-NodeCheckPolicyParams_Record_Change_GroupsItem = TypedDict("NodeCheckPolicyParams_Record_Change_GroupsItem", {
-    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
-    "members": NotRequired[Mapping[str, str]],  # The principals, each with the origin that their signing key must have, or their passkey.
-    "need": int,
-})
-NodeCheckPolicyParams_Record_Change = TypedDict("NodeCheckPolicyParams_Record_Change", {
-    "emergency": NotRequired[Mapping[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key, or their passkey.
-    "groups": Sequence[NodeCheckPolicyParams_Record_Change_GroupsItem],  # Every group must give its approvals. An approver counts only in the first group that has them.
-    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
-    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
-    "passkey": NotRequired[bool],  # Every yes needs a passkey. members and emergency then pin passkeys instead of origins.
-    "reason": NotRequired[bool],  # Every yes must give a reason.
-    "standing": NotRequired[bool],  # Permits standing approvals.
-    "veto": NotRequired[bool],  # A no from anybody who has a seat rejects the request at once.
-})
+RegistrySetDomainParams_Record_Acp: TypeAlias = NodeCheckPolicyParams_Record_Acp
 NodeCheckPolicyParams_Record_Rule_GroupsItem = TypedDict("NodeCheckPolicyParams_Record_Rule_GroupsItem", {
     "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
     "members": NotRequired[Mapping[str, str]],  # The principals, each with the origin that their signing key must have, or their passkey.
     "need": int,
 })
+NodeCheckPolicyParams_Record_Change_GroupsItem: TypeAlias = NodeCheckPolicyParams_Record_Rule_GroupsItem
+RegistrySetDomainParams_Record_Change_GroupsItem: TypeAlias = NodeCheckPolicyParams_Record_Rule_GroupsItem
+RegistrySetDomainParams_Record_Rule_GroupsItem: TypeAlias = NodeCheckPolicyParams_Record_Rule_GroupsItem
 NodeCheckPolicyParams_Record_Rule = TypedDict("NodeCheckPolicyParams_Record_Rule", {
     "emergency": NotRequired[Mapping[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key, or their passkey.
     "groups": Sequence[NodeCheckPolicyParams_Record_Rule_GroupsItem],  # Every group must give its approvals. An approver counts only in the first group that has them.
@@ -8609,15 +3547,19 @@ NodeCheckPolicyParams_Record_Rule = TypedDict("NodeCheckPolicyParams_Record_Rule
     "standing": NotRequired[bool],  # Permits standing approvals.
     "veto": NotRequired[bool],  # A no from anybody who has a seat rejects the request at once.
 })
+NodeCheckPolicyParams_Record_Change: TypeAlias = NodeCheckPolicyParams_Record_Rule
+RegistrySetDomainParams_Record_Change: TypeAlias = NodeCheckPolicyParams_Record_Rule
+RegistrySetDomainParams_Record_Rule: TypeAlias = NodeCheckPolicyParams_Record_Rule
 NodeCheckPolicyParams_Record = TypedDict("NodeCheckPolicyParams_Record", {
     "acp": NotRequired[NodeCheckPolicyParams_Record_Acp],  # Replaces the operators' ACP settings here.
-    "change": NotRequired[NodeCheckPolicyParams_Record_Change],  # Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too.
+    "change": NotRequired[NodeCheckPolicyParams_Record_Rule],  # Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too.
     "domain": str,  # A domain, or a domain and everything below it (acme.*). It must lie within a claim.
     "owners": Sequence[str],  # The operators whose principals count where this record applies. A new owner must agree too.
     "policy": NotRequired[str],  # A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes.
     "readers": NotRequired[Literal['members', 'everybody']],  # Who may read the decisions under the rule; by default everybody.
     "rule": NotRequired[NodeCheckPolicyParams_Record_Rule],  # Who must approve a decision here. Without a rule, the owners' grants decide.
 })
+RegistrySetDomainParams_Record: TypeAlias = NodeCheckPolicyParams_Record
 NodeCheckPolicyParams = TypedDict("NodeCheckPolicyParams", {
     "record": NodeCheckPolicyParams_Record,
 })
@@ -8626,16 +3568,16 @@ NodeCheckPolicyResult = TypedDict("NodeCheckPolicyResult", {
     "unusable": NotRequired[str],  # Why no hook or gate can use the policy. All their calls would fail.
     "warnings": NotRequired[list[str]],  # Rules of the policy that do not fit the records.
 })
-NodeGuiltParams = TypedDict("NodeGuiltParams", {
-})
 NodeGuiltResult_Item_Logs_Larger_Head = TypedDict("NodeGuiltResult_Item_Logs_Larger_Head", {
     "root": Any,
     "size": int,
 })
+NodeGuiltResult_Item_Logs_Smaller_Head: TypeAlias = NodeGuiltResult_Item_Logs_Larger_Head
 NodeGuiltResult_Item_Logs_Larger_View = TypedDict("NodeGuiltResult_Item_Logs_Larger_View", {
     "epoch": int,
     "generation": int,
 })
+NodeGuiltResult_Item_Logs_Smaller_View: TypeAlias = NodeGuiltResult_Item_Logs_Larger_View
 NodeGuiltResult_Item_Logs_Larger = TypedDict("NodeGuiltResult_Item_Logs_Larger", {
     "head": NodeGuiltResult_Item_Logs_Larger_Head,
     "kind": int,
@@ -8644,27 +3586,12 @@ NodeGuiltResult_Item_Logs_Larger = TypedDict("NodeGuiltResult_Item_Logs_Larger",
     "view": NodeGuiltResult_Item_Logs_Larger_View,
     "voter": int,
 })
-NodeGuiltResult_Item_Logs_Smaller_Head = TypedDict("NodeGuiltResult_Item_Logs_Smaller_Head", {
-    "root": Any,
-    "size": int,
-})
-NodeGuiltResult_Item_Logs_Smaller_View = TypedDict("NodeGuiltResult_Item_Logs_Smaller_View", {
-    "epoch": int,
-    "generation": int,
-})
-NodeGuiltResult_Item_Logs_Smaller = TypedDict("NodeGuiltResult_Item_Logs_Smaller", {
-    "head": NodeGuiltResult_Item_Logs_Smaller_Head,
-    "kind": int,
-    "signature": Any,
-    "state": Any,
-    "view": NodeGuiltResult_Item_Logs_Smaller_View,
-    "voter": int,
-})
+NodeGuiltResult_Item_Logs_Smaller: TypeAlias = NodeGuiltResult_Item_Logs_Larger
 NodeGuiltResult_Item_Logs = TypedDict("NodeGuiltResult_Item_Logs", {
     "larger": NodeGuiltResult_Item_Logs_Larger,
     "proof": list[Any] | None,
     "root": Any,
-    "smaller": NodeGuiltResult_Item_Logs_Smaller,
+    "smaller": NodeGuiltResult_Item_Logs_Larger,
 })
 NodeGuiltResult_Item_Proof_A = TypedDict("NodeGuiltResult_Item_Proof_A", {
     "digest": Any,
@@ -8674,14 +3601,7 @@ NodeGuiltResult_Item_Proof_A = TypedDict("NodeGuiltResult_Item_Proof_A", {
     "proof": NotRequired[str],
     "view": int,
 })
-NodeGuiltResult_Item_Proof_B = TypedDict("NodeGuiltResult_Item_Proof_B", {
-    "digest": Any,
-    "key": Any,
-    "phase": Any,
-    "prepared": NotRequired[int],
-    "proof": NotRequired[str],
-    "view": int,
-})
+NodeGuiltResult_Item_Proof_B: TypeAlias = NodeGuiltResult_Item_Proof_A
 NodeGuiltResult_Item_Proof_Instance = TypedDict("NodeGuiltResult_Item_Proof_Instance", {
     "epoch": int,
     "generation": int,
@@ -8695,33 +3615,28 @@ NodeGuiltResult_Item_Proof_ProofA = TypedDict("NodeGuiltResult_Item_Proof_ProofA
     "signature": Any,
     "signer": int,
 })
-NodeGuiltResult_Item_Proof_ProofB = TypedDict("NodeGuiltResult_Item_Proof_ProofB", {
-    "hashes": list[Any] | None,
-    "signature": Any,
-    "signer": int,
-})
+NodeGuiltResult_Item_Proof_ProofB: TypeAlias = NodeGuiltResult_Item_Proof_ProofA
 NodeGuiltResult_Item_Proof = TypedDict("NodeGuiltResult_Item_Proof", {
     "a": NodeGuiltResult_Item_Proof_A,
-    "b": NodeGuiltResult_Item_Proof_B,
+    "b": NodeGuiltResult_Item_Proof_A,
     "instance": NodeGuiltResult_Item_Proof_Instance,
     "proof_a": NodeGuiltResult_Item_Proof_ProofA,
-    "proof_b": NodeGuiltResult_Item_Proof_ProofB,
+    "proof_b": NodeGuiltResult_Item_Proof_ProofA,
 })
 NodeGuiltResult_Item = TypedDict("NodeGuiltResult_Item", {
     "logs": NotRequired[NodeGuiltResult_Item_Logs],
     "node_id": str,
     "proof": NotRequired[NodeGuiltResult_Item_Proof],
 })
-NodeGuiltResult: TypeAlias = list[NodeGuiltResult_Item] | None
-NodePeersParams = TypedDict("NodePeersParams", {
-})
-NodePeersResult_Item_ProblemsItem = TypedDict("NodePeersResult_Item_ProblemsItem", {
+NodeStatusResult_ProblemsItem = TypedDict("NodeStatusResult_ProblemsItem", {
     "code": str,
     "fix": str,
     "message": str,
     "node": NotRequired[str],
     "unready": bool,
 })
+NodePeersResult_Item_ProblemsItem: TypeAlias = NodeStatusResult_ProblemsItem
+NodeStatusResult_WarningsItem: TypeAlias = NodeStatusResult_ProblemsItem
 NodePeersResult_Item_Says = TypedDict("NodePeersResult_Item_Says", {
     "applied_index": int,
     "clock_ahead_ms": NotRequired[int],
@@ -8739,14 +3654,13 @@ NodePeersResult_Item = TypedDict("NodePeersResult_Item", {
     "leader": bool,
     "node_id": str,
     "operator": NotRequired[str],
-    "problems": NotRequired[list[NodePeersResult_Item_ProblemsItem]],
+    "problems": NotRequired[list[NodeStatusResult_ProblemsItem]],
     "role": str,
     "says": NotRequired[NodePeersResult_Item_Says],
     "self": bool,
     "unconfirmed_for": NotRequired[str],
     "via": NotRequired[str],
 })
-NodePeersResult: TypeAlias = list[NodePeersResult_Item] | None
 NodeProofParams = TypedDict("NodeProofParams", {
     "action": NotRequired[str],  # ID of one of your own actions.
     "call_sha256": NotRequired[str],  # With since_ms: the first such event whose data, or whose record of approval, has this hash of a call.
@@ -8764,63 +3678,12 @@ NodeProofResult_Answer = TypedDict("NodeProofResult_Answer", {
     "path": list[Any] | None,
     "text": str,
 })
-NodeProofResult_Genesis_OperatorsItem_Jwk = TypedDict("NodeProofResult_Genesis_OperatorsItem_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
-NodeProofResult_Genesis_OperatorsItem = TypedDict("NodeProofResult_Genesis_OperatorsItem", {
-    "id": str,
-    "jwk": NodeProofResult_Genesis_OperatorsItem_Jwk,
-    "name": NotRequired[str],
-})
-NodeProofResult_Genesis_Params = TypedDict("NodeProofResult_Genesis_Params", {
-    "dump_every": int,
-    "id_future_ms": int,
-    "id_window_ms": int,
-    "max_principals_per_operator": int,
-})
-NodeProofResult_Genesis_RestoresItem = TypedDict("NodeProofResult_Genesis_RestoresItem", {
-    "cluster": str,
-    "epoch": int,
-    "root": str,
-    "seq": int,
-    "size": int,
-    "state": str,
-})
-NodeProofResult_Genesis_SuccessionValue_RecordsItem = TypedDict("NodeProofResult_Genesis_SuccessionValue_RecordsItem", {
-    "cluster": str,
-    "key": str,
-    "signature": str,
-})
-NodeProofResult_Genesis_SuccessionValue = TypedDict("NodeProofResult_Genesis_SuccessionValue", {
-    "records": NotRequired[list[NodeProofResult_Genesis_SuccessionValue_RecordsItem]],
-})
-NodeProofResult_Genesis_VotersItem = TypedDict("NodeProofResult_Genesis_VotersItem", {
-    "addrs": NotRequired[list[str]],
-    "attest_key": str,
-    "node": str,
-    "operator": str,
-    "pbft_key": str,
-})
-NodeProofResult_Genesis = TypedDict("NodeProofResult_Genesis", {
-    "created_at": str,
-    "name": str,
-    "nonce": str,
-    "operators": list[NodeProofResult_Genesis_OperatorsItem] | None,
-    "params": NodeProofResult_Genesis_Params,
-    "restores": NotRequired[list[NodeProofResult_Genesis_RestoresItem]],
-    "signatures": dict[str, str] | None,
-    "succession": NotRequired[dict[str, NodeProofResult_Genesis_SuccessionValue]],
-    "v": int,
-    "voters": list[NodeProofResult_Genesis_VotersItem] | None,
-})
 NodeProofResult_Leaf_KeysItem = TypedDict("NodeProofResult_Leaf_KeysItem", {
     "index": int,
     "path": list[Any] | None,
     "text": Any,
 })
+NodeProofResult_LinksItem_KeysItem: TypeAlias = NodeProofResult_Leaf_KeysItem
 NodeProofResult_Leaf = TypedDict("NodeProofResult_Leaf", {
     "hash": Any,
     "index": int,
@@ -8829,25 +3692,13 @@ NodeProofResult_Leaf = TypedDict("NodeProofResult_Leaf", {
     "path": list[Any] | None,
     "text": NotRequired[Any],
 })
-NodeProofResult_LinksItem_KeysItem = TypedDict("NodeProofResult_LinksItem_KeysItem", {
-    "index": int,
-    "path": list[Any] | None,
-    "text": Any,
-})
-NodeProofResult_LinksItem = TypedDict("NodeProofResult_LinksItem", {
-    "hash": Any,
-    "index": int,
-    "keys": NotRequired[list[NodeProofResult_LinksItem_KeysItem]],
-    "note": str,
-    "path": list[Any] | None,
-    "text": NotRequired[Any],
-})
+NodeProofResult_LinksItem: TypeAlias = NodeProofResult_Leaf
 NodeProofResult = TypedDict("NodeProofResult", {
     "answer": NotRequired[NodeProofResult_Answer],
     "cluster": str,
     "genesis": NotRequired[NodeProofResult_Genesis],
     "leaf": NodeProofResult_Leaf,
-    "links": list[NodeProofResult_LinksItem] | None,
+    "links": list[NodeProofResult_Leaf] | None,
     "v": int,
 })
 NodeResignParams = TypedDict("NodeResignParams", {
@@ -8857,8 +3708,6 @@ NodeResignResult = TypedDict("NodeResignResult", {
     "leader": str,  # Empty if the node knows no leader yet.
     "node_id": str,
     "resigned": bool,  # False if the node was not the leader.
-})
-NodeStatusParams = TypedDict("NodeStatusParams", {
 })
 NodeStatusResult_Attested_LastReset = TypedDict("NodeStatusResult_Attested_LastReset", {
     "at_ms": int,
@@ -8893,25 +3742,11 @@ NodeStatusResult_DecisionLog = TypedDict("NodeStatusResult_DecisionLog", {
     "root": str,
     "size": int,
 })
-NodeStatusResult_ProblemsItem = TypedDict("NodeStatusResult_ProblemsItem", {
-    "code": str,
-    "fix": str,
-    "message": str,
-    "node": NotRequired[str],
-    "unready": bool,
-})
 NodeStatusResult_UnconfirmedItem = TypedDict("NodeStatusResult_UnconfirmedItem", {
     "invited_by": str,
     "inviter_runs": int,
     "node_id": str,
     "operator": str,
-})
-NodeStatusResult_WarningsItem = TypedDict("NodeStatusResult_WarningsItem", {
-    "code": str,
-    "fix": str,
-    "message": str,
-    "node": NotRequired[str],
-    "unready": bool,
 })
 NodeStatusResult = TypedDict("NodeStatusResult", {
     "applied_index": int,
@@ -8941,19 +3776,13 @@ NodeStatusResult = TypedDict("NodeStatusResult", {
     "unready": NotRequired[str],
     "version": NotRequired[str],
     "voters": list[str] | None,
-    "warnings": NotRequired[list[NodeStatusResult_WarningsItem]],
-})
-RegistryAgreeResetParams_Passkey = TypedDict("RegistryAgreeResetParams_Passkey", {
-    "authenticator_data": str,  # As the browser gives it, in base64url without padding.
-    "client_data": str,  # clientDataJSON, likewise.
-    "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # Likewise.
+    "warnings": NotRequired[list[NodeStatusResult_ProblemsItem]],
 })
 RegistryAgreeResetParams = TypedDict("RegistryAgreeResetParams", {
     "at_ms": int,  # The reset's at_ms.
     "claim": str,
     "owners": Sequence[str],  # The owners after the reset, ascending.
-    "passkey": NotRequired[RegistryAgreeResetParams_Passkey],  # An assertion by your passkey. Required where a record pins one.
+    "passkey": NotRequired[AgoraVetoParams_Passkey],  # An assertion by your passkey. Required where a record pins one.
 })
 RegistryAgreeResetResult = TypedDict("RegistryAgreeResetResult", {
     "awaits": NotRequired[list[str]],  # Those who have yet to agree.
@@ -8963,45 +3792,23 @@ RegistryDefectsParams = TypedDict("RegistryDefectsParams", {
     "within": NotRequired[str],  # Only the records within this pattern.
     "stale": NotRequired[bool],
 })
-RegistryDefectsResult_DefectsItem = TypedDict("RegistryDefectsResult_DefectsItem", {
-    "claim": str,
-    "dead": NotRequired[list[str]],  # Members with a pin that none of their keys has.
-    "domain": str,  # The pattern of the record.
-    "frozen": NotRequired[bool],  # Too few are left to agree to a change of the record.
-    "grantable": NotRequired[bool],  # With frozen: only holders are lacking, so new grants may help.
-    "requesters": NotRequired[list[str]],  # Unless unmet is set: those with a grant here whose requests cannot be approved.
-    "unchecked": NotRequired[bool],  # The claim is too large: its check ended within this record, and left out the later ones.
-    "unmet": NotRequired[str],  # Why no request can be approved.
-})
 RegistryDefectsResult = TypedDict("RegistryDefectsResult", {
     "defects": list[RegistryDefectsResult_DefectsItem] | None,
 })
-RegistryDelegateParams_Jwk = TypedDict("RegistryDelegateParams_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
 RegistryDelegateParams = TypedDict("RegistryDelegateParams", {
-    "jwk": RegistryDelegateParams_Jwk,  # The new Ed25519 public key (RFC 8037).
+    "jwk": RegistryListItem_Jwk,  # The new Ed25519 public key (RFC 8037).
     "life_ms": int,  # Time until the delegation expires; at most 366 days.
     "name": str,  # Name of the client that uses the key.
     "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal.
     "scope": Sequence[Literal['acp', 'agora', 'bounce', 'deliberatic']],  # The protocols whose actions the key may sign. With none it can only read.
 })
-RegistryDelegateResult_Jwk = TypedDict("RegistryDelegateResult_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
-RegistryDelegateResult = TypedDict("RegistryDelegateResult", {
+RegistryEnrolResult = TypedDict("RegistryEnrolResult", {
     "device_expires_ms": NotRequired[int],  # For an invitation: when its device will expire, if ever.
     "expires_ms": NotRequired[int],  # Absent for a key that never expires.
     "id": str,  # The principal.
     "installed_by": NotRequired[str],  # The operator that installed the origin. Only in registry.keys.
     "issuer": str,  # The key that signed the invitation or the delegation.
-    "jwk": NotRequired[RegistryDelegateResult_Jwk],  # The public key. Only in registry.keys, from state-machine version 4.
+    "jwk": NotRequired[RegistryListItem_Jwk],  # The public key. Only in registry.keys, from state-machine version 4.
     "kid": str,
     "name": NotRequired[str],
     "origin": NotRequired[str],  # The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys.
@@ -9011,6 +3818,10 @@ RegistryDelegateResult = TypedDict("RegistryDelegateResult", {
     "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both.
     "since_ms": int,
 })
+RegistryDelegateResult: TypeAlias = RegistryEnrolResult
+RegistryInviteResult: TypeAlias = RegistryEnrolResult
+RegistryKeysResult_KeysItem: TypeAlias = RegistryEnrolResult
+RegistrySpareResult: TypeAlias = RegistryEnrolResult
 RegistryDependentsParams = TypedDict("RegistryDependentsParams", {
     "change": NotRequired[Literal['revoke', 'rotate', 'withdraw', 'rekey']],  # revoke (the default): registry.revoke, or retiring an operator without a successor. rotate: registry.rotate. withdraw: that, and then revoking all that came from the principal's keys. rekey: rekeying an operator, or retiring it with a successor.
     "id": str,
@@ -9054,26 +3865,18 @@ RegistryDomainResult_Record_Acp = TypedDict("RegistryDomainResult_Record_Acp", {
     "levels": NotRequired[list[str]],  # Names of the classification levels, starting at level 0.
     "responsible": NotRequired[list[str]],  # If set, only these humans may resolve escalations.
 })
-RegistryDomainResult_Record_Change_GroupsItem = TypedDict("RegistryDomainResult_Record_Change_GroupsItem", {
-    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
-    "members": NotRequired[dict[str, str]],  # The principals, each with the origin that their signing key must have, or their passkey.
-    "need": int,
-})
-RegistryDomainResult_Record_Change = TypedDict("RegistryDomainResult_Record_Change", {
-    "emergency": NotRequired[dict[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key, or their passkey.
-    "groups": list[RegistryDomainResult_Record_Change_GroupsItem] | None,  # Every group must give its approvals. An approver counts only in the first group that has them.
-    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
-    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
-    "passkey": NotRequired[bool],  # Every yes needs a passkey. members and emergency then pin passkeys instead of origins.
-    "reason": NotRequired[bool],  # Every yes must give a reason.
-    "standing": NotRequired[bool],  # Permits standing approvals.
-    "veto": NotRequired[bool],  # A no from anybody who has a seat rejects the request at once.
-})
+RegistryDomainChangeResult_Current_Acp: TypeAlias = RegistryDomainResult_Record_Acp
+RegistryDomainChangeResult_Record_Acp: TypeAlias = RegistryDomainResult_Record_Acp
 RegistryDomainResult_Record_Rule_GroupsItem = TypedDict("RegistryDomainResult_Record_Rule_GroupsItem", {
     "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
     "members": NotRequired[dict[str, str]],  # The principals, each with the origin that their signing key must have, or their passkey.
     "need": int,
 })
+RegistryDomainResult_Record_Change_GroupsItem: TypeAlias = RegistryDomainResult_Record_Rule_GroupsItem
+RegistryDomainChangeResult_Current_Change_GroupsItem: TypeAlias = RegistryDomainResult_Record_Rule_GroupsItem
+RegistryDomainChangeResult_Current_Rule_GroupsItem: TypeAlias = RegistryDomainResult_Record_Rule_GroupsItem
+RegistryDomainChangeResult_Record_Change_GroupsItem: TypeAlias = RegistryDomainResult_Record_Rule_GroupsItem
+RegistryDomainChangeResult_Record_Rule_GroupsItem: TypeAlias = RegistryDomainResult_Record_Rule_GroupsItem
 RegistryDomainResult_Record_Rule = TypedDict("RegistryDomainResult_Record_Rule", {
     "emergency": NotRequired[dict[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key, or their passkey.
     "groups": list[RegistryDomainResult_Record_Rule_GroupsItem] | None,  # Every group must give its approvals. An approver counts only in the first group that has them.
@@ -9084,15 +3887,22 @@ RegistryDomainResult_Record_Rule = TypedDict("RegistryDomainResult_Record_Rule",
     "standing": NotRequired[bool],  # Permits standing approvals.
     "veto": NotRequired[bool],  # A no from anybody who has a seat rejects the request at once.
 })
+RegistryDomainResult_Record_Change: TypeAlias = RegistryDomainResult_Record_Rule
+RegistryDomainChangeResult_Current_Change: TypeAlias = RegistryDomainResult_Record_Rule
+RegistryDomainChangeResult_Current_Rule: TypeAlias = RegistryDomainResult_Record_Rule
+RegistryDomainChangeResult_Record_Change: TypeAlias = RegistryDomainResult_Record_Rule
+RegistryDomainChangeResult_Record_Rule: TypeAlias = RegistryDomainResult_Record_Rule
 RegistryDomainResult_Record = TypedDict("RegistryDomainResult_Record", {
     "acp": NotRequired[RegistryDomainResult_Record_Acp],  # Replaces the operators' ACP settings here.
-    "change": NotRequired[RegistryDomainResult_Record_Change],  # Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too.
+    "change": NotRequired[RegistryDomainResult_Record_Rule],  # Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too.
     "domain": str,  # A domain, or a domain and everything below it (acme.*). It must lie within a claim.
     "owners": list[str] | None,  # The operators whose principals count where this record applies. A new owner must agree too.
     "policy": NotRequired[str],  # A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes.
     "readers": NotRequired[Literal['members', 'everybody']],  # Who may read the decisions under the rule; by default everybody.
     "rule": NotRequired[RegistryDomainResult_Record_Rule],  # Who must approve a decision here. Without a rule, the owners' grants decide.
 })
+RegistryDomainChangeResult_Current: TypeAlias = RegistryDomainResult_Record
+RegistryDomainChangeResult_Record: TypeAlias = RegistryDomainResult_Record
 RegistryDomainResult_Reset = TypedDict("RegistryDomainResult_Reset", {
     "at_ms": int,  # When the records are removed.
     "awaits": NotRequired[list[str]],  # It happens at once when all of these have sent registry.agree_reset. Not in events.
@@ -9100,12 +3910,6 @@ RegistryDomainResult_Reset = TypedDict("RegistryDomainResult_Reset", {
     "claim": str,
     "owners": list[str] | None,  # The owners after the reset. Each of them can call it off with registry.withdraw_domain.
     "with_passkey": NotRequired[list[str]],  # Those whose agreement needs their pinned passkey. Not in events.
-})
-RegistryDomainResult_Version = TypedDict("RegistryDomainResult_Version", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
 })
 RegistryDomainResult = TypedDict("RegistryDomainResult", {
     "claim": str,  # The pattern of the claim.
@@ -9116,111 +3920,17 @@ RegistryDomainResult = TypedDict("RegistryDomainResult", {
     "reset": NotRequired[RegistryDomainResult_Reset],  # Present while a reset of the claim is pending.
     "seq": NotRequired[int],  # The entry that set the record, and logged registry.domain_set.
     "stale": NotRequired[bool],  # An owner was replaced without its approval. Verifiers refuse approvals by holders until the record is set again.
-    "version": NotRequired[RegistryDomainResult_Version],
+    "version": NotRequired[AcpGetResult_Rule],
 })
 RegistryDomainChangeParams = TypedDict("RegistryDomainChangeParams", {
     "change": str,  # The sha256 of a pending change, as registry.domain lists it.
     "stale": NotRequired[bool],
 })
-RegistryDomainChangeResult_Current_Acp = TypedDict("RegistryDomainChangeResult_Current_Acp", {
-    "clearances": NotRequired[dict[str, int]],  # The highest classification that each principal may read; 0 by default.
-    "escalate": NotRequired[str],  # Id of a policy that escalates every proposal to a human.
-    "grace_ms": NotRequired[int],  # Milliseconds after expires_at during which responses are still accepted.
-    "hypotheses": NotRequired[Literal['auto', 'respond']],  # When hypotheses resolve: on submission (auto) or after one response (respond).
-    "levels": NotRequired[list[str]],  # Names of the classification levels, starting at level 0.
-    "responsible": NotRequired[list[str]],  # If set, only these humans may resolve escalations.
-})
-RegistryDomainChangeResult_Current_Change_GroupsItem = TypedDict("RegistryDomainChangeResult_Current_Change_GroupsItem", {
-    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
-    "members": NotRequired[dict[str, str]],  # The principals, each with the origin that their signing key must have, or their passkey.
-    "need": int,
-})
-RegistryDomainChangeResult_Current_Change = TypedDict("RegistryDomainChangeResult_Current_Change", {
-    "emergency": NotRequired[dict[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key, or their passkey.
-    "groups": list[RegistryDomainChangeResult_Current_Change_GroupsItem] | None,  # Every group must give its approvals. An approver counts only in the first group that has them.
-    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
-    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
-    "passkey": NotRequired[bool],  # Every yes needs a passkey. members and emergency then pin passkeys instead of origins.
-    "reason": NotRequired[bool],  # Every yes must give a reason.
-    "standing": NotRequired[bool],  # Permits standing approvals.
-    "veto": NotRequired[bool],  # A no from anybody who has a seat rejects the request at once.
-})
-RegistryDomainChangeResult_Current_Rule_GroupsItem = TypedDict("RegistryDomainChangeResult_Current_Rule_GroupsItem", {
-    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
-    "members": NotRequired[dict[str, str]],  # The principals, each with the origin that their signing key must have, or their passkey.
-    "need": int,
-})
-RegistryDomainChangeResult_Current_Rule = TypedDict("RegistryDomainChangeResult_Current_Rule", {
-    "emergency": NotRequired[dict[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key, or their passkey.
-    "groups": list[RegistryDomainChangeResult_Current_Rule_GroupsItem] | None,  # Every group must give its approvals. An approver counts only in the first group that has them.
-    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
-    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
-    "passkey": NotRequired[bool],  # Every yes needs a passkey. members and emergency then pin passkeys instead of origins.
-    "reason": NotRequired[bool],  # Every yes must give a reason.
-    "standing": NotRequired[bool],  # Permits standing approvals.
-    "veto": NotRequired[bool],  # A no from anybody who has a seat rejects the request at once.
-})
-RegistryDomainChangeResult_Current = TypedDict("RegistryDomainChangeResult_Current", {
-    "acp": NotRequired[RegistryDomainChangeResult_Current_Acp],  # Replaces the operators' ACP settings here.
-    "change": NotRequired[RegistryDomainChangeResult_Current_Change],  # Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too.
-    "domain": str,  # A domain, or a domain and everything below it (acme.*). It must lie within a claim.
-    "owners": list[str] | None,  # The operators whose principals count where this record applies. A new owner must agree too.
-    "policy": NotRequired[str],  # A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes.
-    "readers": NotRequired[Literal['members', 'everybody']],  # Who may read the decisions under the rule; by default everybody.
-    "rule": NotRequired[RegistryDomainChangeResult_Current_Rule],  # Who must approve a decision here. Without a rule, the owners' grants decide.
-})
-RegistryDomainChangeResult_Record_Acp = TypedDict("RegistryDomainChangeResult_Record_Acp", {
-    "clearances": NotRequired[dict[str, int]],  # The highest classification that each principal may read; 0 by default.
-    "escalate": NotRequired[str],  # Id of a policy that escalates every proposal to a human.
-    "grace_ms": NotRequired[int],  # Milliseconds after expires_at during which responses are still accepted.
-    "hypotheses": NotRequired[Literal['auto', 'respond']],  # When hypotheses resolve: on submission (auto) or after one response (respond).
-    "levels": NotRequired[list[str]],  # Names of the classification levels, starting at level 0.
-    "responsible": NotRequired[list[str]],  # If set, only these humans may resolve escalations.
-})
-RegistryDomainChangeResult_Record_Change_GroupsItem = TypedDict("RegistryDomainChangeResult_Record_Change_GroupsItem", {
-    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
-    "members": NotRequired[dict[str, str]],  # The principals, each with the origin that their signing key must have, or their passkey.
-    "need": int,
-})
-RegistryDomainChangeResult_Record_Change = TypedDict("RegistryDomainChangeResult_Record_Change", {
-    "emergency": NotRequired[dict[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key, or their passkey.
-    "groups": list[RegistryDomainChangeResult_Record_Change_GroupsItem] | None,  # Every group must give its approvals. An approver counts only in the first group that has them.
-    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
-    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
-    "passkey": NotRequired[bool],  # Every yes needs a passkey. members and emergency then pin passkeys instead of origins.
-    "reason": NotRequired[bool],  # Every yes must give a reason.
-    "standing": NotRequired[bool],  # Permits standing approvals.
-    "veto": NotRequired[bool],  # A no from anybody who has a seat rejects the request at once.
-})
-RegistryDomainChangeResult_Record_Rule_GroupsItem = TypedDict("RegistryDomainChangeResult_Record_Rule_GroupsItem", {
-    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
-    "members": NotRequired[dict[str, str]],  # The principals, each with the origin that their signing key must have, or their passkey.
-    "need": int,
-})
-RegistryDomainChangeResult_Record_Rule = TypedDict("RegistryDomainChangeResult_Record_Rule", {
-    "emergency": NotRequired[dict[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key, or their passkey.
-    "groups": list[RegistryDomainChangeResult_Record_Rule_GroupsItem] | None,  # Every group must give its approvals. An approver counts only in the first group that has them.
-    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
-    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
-    "passkey": NotRequired[bool],  # Every yes needs a passkey. members and emergency then pin passkeys instead of origins.
-    "reason": NotRequired[bool],  # Every yes must give a reason.
-    "standing": NotRequired[bool],  # Permits standing approvals.
-    "veto": NotRequired[bool],  # A no from anybody who has a seat rejects the request at once.
-})
-RegistryDomainChangeResult_Record = TypedDict("RegistryDomainChangeResult_Record", {
-    "acp": NotRequired[RegistryDomainChangeResult_Record_Acp],  # Replaces the operators' ACP settings here.
-    "change": NotRequired[RegistryDomainChangeResult_Record_Change],  # Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too.
-    "domain": str,  # A domain, or a domain and everything below it (acme.*). It must lie within a claim.
-    "owners": list[str] | None,  # The operators whose principals count where this record applies. A new owner must agree too.
-    "policy": NotRequired[str],  # A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes.
-    "readers": NotRequired[Literal['members', 'everybody']],  # Who may read the decisions under the rule; by default everybody.
-    "rule": NotRequired[RegistryDomainChangeResult_Record_Rule],  # Who must approve a decision here. Without a rule, the owners' grants decide.
-})
 RegistryDomainChangeResult = TypedDict("RegistryDomainChangeResult", {
     "agreed": list[str] | None,  # Those who have sent this text and count.
     "awaits": NotRequired[list[str]],  # Those whose agreement would help. Not all of them may be needed.
     "by": str,  # The proposer.
-    "current": NotRequired[RegistryDomainChangeResult_Current],  # The record that applies now, which may have a wider pattern.
+    "current": NotRequired[RegistryDomainResult_Record],  # The record that applies now, which may have a wider pattern.
     "declined": NotRequired[list[str]],  # Those of awaits who have declined. They can still agree. From state-machine version 5.
     "domain": str,  # The pattern of the record.
     "expires_ms": int,
@@ -9228,19 +3938,13 @@ RegistryDomainChangeResult = TypedDict("RegistryDomainChangeResult", {
     "passkey": NotRequired[bool],  # The members' agreement needs a passkey. The owners' needs none.
     "passkeys": NotRequired[dict[str, str]],  # The kid of the passkey that is pinned for each member. Holders have none.
     "previous": NotRequired[int],
-    "record": RegistryDomainChangeResult_Record,
+    "record": RegistryDomainResult_Record,
     "sha256": str,  # Of the proposed record. It identifies the change.
 })
 RegistryDomainsParams = TypedDict("RegistryDomainsParams", {
     "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
     "limit": NotRequired[int],  # Maximum number of rows; 100 by default.
     "stale": NotRequired[bool],
-})
-RegistryDomainsItem_Version = TypedDict("RegistryDomainsItem_Version", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
 })
 RegistryDomainsItem = TypedDict("RegistryDomainsItem", {
     "claim": str,
@@ -9249,280 +3953,61 @@ RegistryDomainsItem = TypedDict("RegistryDomainsItem", {
     "policy": NotRequired[bool],  # The record has a policy.
     "reset_ms": NotRequired[int],  # When a pending reset of the claim happens.
     "rule": NotRequired[bool],  # The record has a rule.
-    "version": NotRequired[RegistryDomainsItem_Version],  # Absent for a claim without a record.
-})
-RegistryEnrolParams_Jwk = TypedDict("RegistryEnrolParams_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
+    "version": NotRequired[AcpGetResult_Rule],  # Absent for a claim without a record.
 })
 RegistryEnrolParams = TypedDict("RegistryEnrolParams", {
-    "jwk": RegistryEnrolParams_Jwk,  # The new Ed25519 public key (RFC 8037).
+    "jwk": RegistryListItem_Jwk,  # The new Ed25519 public key (RFC 8037).
     "name": str,  # Name of the device.
     "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal.
-})
-RegistryEnrolResult_Jwk = TypedDict("RegistryEnrolResult_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
-RegistryEnrolResult = TypedDict("RegistryEnrolResult", {
-    "device_expires_ms": NotRequired[int],  # For an invitation: when its device will expire, if ever.
-    "expires_ms": NotRequired[int],  # Absent for a key that never expires.
-    "id": str,  # The principal.
-    "installed_by": NotRequired[str],  # The operator that installed the origin. Only in registry.keys.
-    "issuer": str,  # The key that signed the invitation or the delegation.
-    "jwk": NotRequired[RegistryEnrolResult_Jwk],  # The public key. Only in registry.keys, from state-machine version 4.
-    "kid": str,
-    "name": NotRequired[str],
-    "origin": NotRequired[str],  # The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys.
-    "recovered": NotRequired[bool],  # The device was enrolled with a recovery code, which its issuer had made.
-    "recovery": NotRequired[bool],  # The invitation is the principal's recovery code.
-    "role": Literal['invitation', 'device', 'delegation', 'spare'],
-    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both.
-    "since_ms": int,
-})
-RegistryGetParams = TypedDict("RegistryGetParams", {
-    "id": str,
-    "stale": NotRequired[bool],
-})
-RegistryGetResult_Account_Quota = TypedDict("RegistryGetResult_Account_Quota", {
-    "actions_per_hour": int,  # Actions an hour, refused ones included.
-    "bytes_per_hour": int,  # Bytes of signed actions an hour.
-    "open": int,  # Rounds, proposals and Coalitions that have not ended.
-})
-RegistryGetResult_Account_Used = TypedDict("RegistryGetResult_Account_Used", {
-    "actions": int,
-    "bytes": int,
-    "open": int,
-})
-RegistryGetResult_Account_Wanted_Quota = TypedDict("RegistryGetResult_Account_Wanted_Quota", {
-    "actions_per_hour": int,  # Actions an hour, refused ones included.
-    "bytes_per_hour": int,  # Bytes of signed actions an hour.
-    "open": int,  # Rounds, proposals and Coalitions that have not ended.
-})
-RegistryGetResult_Account_Wanted = TypedDict("RegistryGetResult_Account_Wanted", {
-    "approvals": list[str] | None,  # Operators that have requested this quota.
-    "needed": int,
-    "principal": str,
-    "quota": NotRequired[RegistryGetResult_Account_Wanted_Quota],  # Absent if the default quota is requested.
-})
-RegistryGetResult_Account = TypedDict("RegistryGetResult_Account", {
-    "at_ms": int,  # Time of the last log entry, when usage was measured, in Unix milliseconds. Used quota refills evenly over an hour.
-    "quota": RegistryGetResult_Account_Quota,  # The current quota.
-    "used": RegistryGetResult_Account_Used,
-    "wanted": NotRequired[RegistryGetResult_Account_Wanted],  # A quota change that awaits approval by more operators.
-})
-RegistryGetResult_GrantsItem = TypedDict("RegistryGetResult_GrantsItem", {
-    "authority": str,
-    "pattern": str,
-    "principal": str,
-    "trust": str,
-})
-RegistryGetResult_Jwk = TypedDict("RegistryGetResult_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
-RegistryGetResult_OriginsItem = TypedDict("RegistryGetResult_OriginsItem", {
-    "installed_by": str,  # The operator that installed it.
-    "keys": list[str] | None,  # The primary key and the devices that have this origin now.
-    "origin": str,  # The nearest key that an operator has installed, among these keys and those that they came from.
-    "seq": int,  # The entry in which it did.
-})
-RegistryGetResult_Quota = TypedDict("RegistryGetResult_Quota", {
-    "actions_per_hour": int,  # Actions an hour, refused ones included.
-    "bytes_per_hour": int,  # Bytes of signed actions an hour.
-    "open": int,  # Rounds, proposals and Coalitions that have not ended.
-})
-RegistryGetResult_Revoked = TypedDict("RegistryGetResult_Revoked", {
-    "at_ms": int,
-    "by": str,
-    "reason": str,
-})
-RegistryGetResult = TypedDict("RegistryGetResult", {
-    "account": NotRequired[RegistryGetResult_Account],
-    "active": bool,
-    "early_key": NotRequired[bool],  # The primary key is from before state-machine version 4, so the operator may have held it.
-    "grants": NotRequired[list[RegistryGetResult_GrantsItem]],
-    "id": str,
-    "jwk": NotRequired[RegistryGetResult_Jwk],
-    "key_counts": NotRequired[dict[str, int]],  # The number of secondary keys of each role, and of passkeys. Only in registry.list, from state-machine version 4.
-    "key_since_ms": NotRequired[int],  # When the active key was registered, or replaced the one before.
-    "kind": str,
-    "name": NotRequired[str],
-    "operator": str,
-    "origin": NotRequired[str],  # The origin of the primary key, from state-machine version 4.
-    "origins": NotRequired[list[RegistryGetResult_OriginsItem]],  # The origins of the primary key and of all devices. Only in registry.get.
-    "owner": NotRequired[str],  # The human who is responsible for this agent. The agent is revoked with its owner.
-    "quota": NotRequired[RegistryGetResult_Quota],  # Absent if the default quota applies.
-    "revoked": NotRequired[RegistryGetResult_Revoked],
-    "scopes": NotRequired[list[str]],  # The scopes that its devices have. Only in registry.list.
-    "since_ms": int,
-})
-RegistryGrantParams = TypedDict("RegistryGrantParams", {
-    "authority": Any,  # A number from 0 to 1, or a string that keeps its zeros.
-    "pattern": str,  # A domain, a domain and everything below it (risk.*), or everything (*).
-    "principal": str,
-    "trust": Any,  # A number from 0 to 1, or a string that keeps its zeros.
-})
-RegistryGrantResult = TypedDict("RegistryGrantResult", {
-    "authority": str,
-    "pattern": str,
-    "principal": str,
-    "trust": str,
-})
-RegistryGrantsParams = TypedDict("RegistryGrantsParams", {
-    "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
-    "domain": NotRequired[str],  # For each principal, only the grant that applies in this domain.
-    "limit": NotRequired[int],  # Maximum number of principals; 100 by default.
-    "principal": NotRequired[str],
-    "stale": NotRequired[bool],
-})
-RegistryGrantsItem = TypedDict("RegistryGrantsItem", {
-    "authority": str,
-    "pattern": str,
-    "principal": str,
-    "trust": str,
-})
-RegistryInviteParams_Jwk = TypedDict("RegistryInviteParams_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
-RegistryInviteParams = TypedDict("RegistryInviteParams", {
-    "device_life_ms": NotRequired[int],  # Time from now until the device expires; at most 366 days. By default it never does.
-    "id": str,  # Yourself, or a principal that you manage.
-    "jwk": RegistryInviteParams_Jwk,  # The new Ed25519 public key (RFC 8037).
-    "life_ms": int,  # Time until the invitation expires; at most 7 days. A recovery code ignores it.
-    "people": NotRequired[bool],  # The device may register, invite, grant, ungrant, revoke and name owners for the operator's agents and humans.
-    "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal.
-    "recovery": NotRequired[bool],  # Make your recovery code: an invitation that never expires, and replaces your earlier one.
-    "upgrade": NotRequired[bool],  # The device may upgrade the cluster while the operator's voter is the only one.
-})
-RegistryInviteResult_Jwk = TypedDict("RegistryInviteResult_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
-RegistryInviteResult = TypedDict("RegistryInviteResult", {
-    "device_expires_ms": NotRequired[int],  # For an invitation: when its device will expire, if ever.
-    "expires_ms": NotRequired[int],  # Absent for a key that never expires.
-    "id": str,  # The principal.
-    "installed_by": NotRequired[str],  # The operator that installed the origin. Only in registry.keys.
-    "issuer": str,  # The key that signed the invitation or the delegation.
-    "jwk": NotRequired[RegistryInviteResult_Jwk],  # The public key. Only in registry.keys, from state-machine version 4.
-    "kid": str,
-    "name": NotRequired[str],
-    "origin": NotRequired[str],  # The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys.
-    "recovered": NotRequired[bool],  # The device was enrolled with a recovery code, which its issuer had made.
-    "recovery": NotRequired[bool],  # The invitation is the principal's recovery code.
-    "role": Literal['invitation', 'device', 'delegation', 'spare'],
-    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both.
-    "since_ms": int,
-})
-RegistryKeysParams = TypedDict("RegistryKeysParams", {
-    "id": str,
-    "stale": NotRequired[bool],
-})
-RegistryKeysResult_KeysItem_Jwk = TypedDict("RegistryKeysResult_KeysItem_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
-RegistryKeysResult_KeysItem = TypedDict("RegistryKeysResult_KeysItem", {
-    "device_expires_ms": NotRequired[int],  # For an invitation: when its device will expire, if ever.
-    "expires_ms": NotRequired[int],  # Absent for a key that never expires.
-    "id": str,  # The principal.
-    "installed_by": NotRequired[str],  # The operator that installed the origin. Only in registry.keys.
-    "issuer": str,  # The key that signed the invitation or the delegation.
-    "jwk": NotRequired[RegistryKeysResult_KeysItem_Jwk],  # The public key. Only in registry.keys, from state-machine version 4.
-    "kid": str,
-    "name": NotRequired[str],
-    "origin": NotRequired[str],  # The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys.
-    "recovered": NotRequired[bool],  # The device was enrolled with a recovery code, which its issuer had made.
-    "recovery": NotRequired[bool],  # The invitation is the principal's recovery code.
-    "role": Literal['invitation', 'device', 'delegation', 'spare'],
-    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both.
-    "since_ms": int,
-})
-RegistryKeysResult = TypedDict("RegistryKeysResult", {
-    "keys": list[RegistryKeysResult_KeysItem] | None,
-})
-RegistryListParams = TypedDict("RegistryListParams", {
-    "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
-    "domain": NotRequired[str],  # Only principals with a grant in this domain.
-    "kind": NotRequired[Literal['agent', 'human', 'operator']],
-    "limit": NotRequired[int],  # Maximum number of principals; 100 by default.
-    "operator": NotRequired[str],  # Only principals managed by this operator.
-    "stale": NotRequired[bool],
-})
-RegistryListItem_Account_Quota = TypedDict("RegistryListItem_Account_Quota", {
-    "actions_per_hour": int,  # Actions an hour, refused ones included.
-    "bytes_per_hour": int,  # Bytes of signed actions an hour.
-    "open": int,  # Rounds, proposals and Coalitions that have not ended.
 })
 RegistryListItem_Account_Used = TypedDict("RegistryListItem_Account_Used", {
     "actions": int,
     "bytes": int,
     "open": int,
 })
-RegistryListItem_Account_Wanted_Quota = TypedDict("RegistryListItem_Account_Wanted_Quota", {
-    "actions_per_hour": int,  # Actions an hour, refused ones included.
-    "bytes_per_hour": int,  # Bytes of signed actions an hour.
-    "open": int,  # Rounds, proposals and Coalitions that have not ended.
-})
-RegistryListItem_Account_Wanted = TypedDict("RegistryListItem_Account_Wanted", {
+RegistryGetResult_Account_Used: TypeAlias = RegistryListItem_Account_Used
+RegistryWantedResult_QuotasItem = TypedDict("RegistryWantedResult_QuotasItem", {
     "approvals": list[str] | None,  # Operators that have requested this quota.
     "needed": int,
     "principal": str,
-    "quota": NotRequired[RegistryListItem_Account_Wanted_Quota],  # Absent if the default quota is requested.
+    "quota": NotRequired[RegistryListItem_Quota],  # Absent if the default quota is requested.
 })
+RegistryGetResult_Account_Wanted: TypeAlias = RegistryWantedResult_QuotasItem
+RegistryListItem_Account_Wanted: TypeAlias = RegistryWantedResult_QuotasItem
 RegistryListItem_Account = TypedDict("RegistryListItem_Account", {
     "at_ms": int,  # Time of the last log entry, when usage was measured, in Unix milliseconds. Used quota refills evenly over an hour.
-    "quota": RegistryListItem_Account_Quota,  # The current quota.
+    "quota": RegistryListItem_Quota,  # The current quota.
     "used": RegistryListItem_Account_Used,
-    "wanted": NotRequired[RegistryListItem_Account_Wanted],  # A quota change that awaits approval by more operators.
+    "wanted": NotRequired[RegistryWantedResult_QuotasItem],  # A quota change that awaits approval by more operators.
 })
-RegistryListItem_GrantsItem = TypedDict("RegistryListItem_GrantsItem", {
+RegistryGetResult_Account: TypeAlias = RegistryListItem_Account
+RegistryGrantsItem = TypedDict("RegistryGrantsItem", {
     "authority": str,
     "pattern": str,
     "principal": str,
     "trust": str,
 })
-RegistryListItem_Jwk = TypedDict("RegistryListItem_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
+RegistryGetResult_GrantsItem: TypeAlias = RegistryGrantsItem
+RegistryGrantResult: TypeAlias = RegistryGrantsItem
+RegistryListItem_GrantsItem: TypeAlias = RegistryGrantsItem
 RegistryListItem_OriginsItem = TypedDict("RegistryListItem_OriginsItem", {
     "installed_by": str,  # The operator that installed it.
     "keys": list[str] | None,  # The primary key and the devices that have this origin now.
     "origin": str,  # The nearest key that an operator has installed, among these keys and those that they came from.
     "seq": int,  # The entry in which it did.
 })
-RegistryListItem_Quota = TypedDict("RegistryListItem_Quota", {
-    "actions_per_hour": int,  # Actions an hour, refused ones included.
-    "bytes_per_hour": int,  # Bytes of signed actions an hour.
-    "open": int,  # Rounds, proposals and Coalitions that have not ended.
-})
+RegistryGetResult_OriginsItem: TypeAlias = RegistryListItem_OriginsItem
 RegistryListItem_Revoked = TypedDict("RegistryListItem_Revoked", {
     "at_ms": int,
     "by": str,
     "reason": str,
 })
+RegistryGetResult_Revoked: TypeAlias = RegistryListItem_Revoked
 RegistryListItem = TypedDict("RegistryListItem", {
     "account": NotRequired[RegistryListItem_Account],
     "active": bool,
     "early_key": NotRequired[bool],  # The primary key is from before state-machine version 4, so the operator may have held it.
-    "grants": NotRequired[list[RegistryListItem_GrantsItem]],
+    "grants": NotRequired[list[RegistryGrantsItem]],
     "id": str,
     "jwk": NotRequired[RegistryListItem_Jwk],
     "key_counts": NotRequired[dict[str, int]],  # The number of secondary keys of each role, and of passkeys. Only in registry.list, from state-machine version 4.
@@ -9538,80 +4023,59 @@ RegistryListItem = TypedDict("RegistryListItem", {
     "scopes": NotRequired[list[str]],  # The scopes that its devices have. Only in registry.list.
     "since_ms": int,
 })
-RegistryMovesParams = TypedDict("RegistryMovesParams", {
-    "kid": NotRequired[str],  # Which of your keys would sign; the primary key by default.
-    "subject": str,  # The decision, named as in the inbox.
+RegistryGetResult: TypeAlias = RegistryListItem
+RegistryGrantParams = TypedDict("RegistryGrantParams", {
+    "authority": Any,  # A number from 0 to 1, or a string that keeps its zeros.
+    "pattern": str,  # A domain, a domain and everything below it (risk.*), or everything (*).
+    "principal": str,
+    "trust": Any,  # A number from 0 to 1, or a string that keeps its zeros.
+})
+RegistryGrantsParams = TypedDict("RegistryGrantsParams", {
+    "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
+    "domain": NotRequired[str],  # For each principal, only the grant that applies in this domain.
+    "limit": NotRequired[int],  # Maximum number of principals; 100 by default.
+    "principal": NotRequired[str],
     "stale": NotRequired[bool],
 })
-RegistryMovesResult_BlockedItem = TypedDict("RegistryMovesResult_BlockedItem", {
-    "code": str,
-    "fix": str,
-    "kind": str,
-    "message": str,
+RegistryInviteParams = TypedDict("RegistryInviteParams", {
+    "device_life_ms": NotRequired[int],  # Time from now until the device expires; at most 366 days. By default it never does.
+    "id": str,  # Yourself, or a principal that you manage.
+    "jwk": RegistryListItem_Jwk,  # The new Ed25519 public key (RFC 8037).
+    "life_ms": int,  # Time until the invitation expires; at most 7 days. A recovery code ignores it.
+    "people": NotRequired[bool],  # The device may register, invite, grant, ungrant, revoke and name owners for the operator's agents and humans.
+    "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal.
+    "recovery": NotRequired[bool],  # Make your recovery code: an invitation that never expires, and replaces your earlier one.
+    "upgrade": NotRequired[bool],  # The device may upgrade the cluster while the operator's voter is the only one.
 })
-RegistryMovesResult_MovesItem = TypedDict("RegistryMovesResult_MovesItem", {
-    "choice": NotRequired[str],  # Which form of the action, such as yes or no.
-    "ends": NotRequired[bool],  # It would end the round, proposal or run. What you supply can change that.
-    "idle": NotRequired[bool],  # It would change nothing.
-    "kind": str,
-    "needs": NotRequired[list[str]],  # Fields of the body that you supply. Their content is judged when you send it.
-    "passkeys": NotRequired[list[str]],  # It needs an assertion by one of these passkeys.
-    "target": NotRequired[str],  # The argument, position or text that it is about.
+RegistryKeysResult = TypedDict("RegistryKeysResult", {
+    "keys": list[RegistryEnrolResult] | None,
 })
-RegistryMovesResult = TypedDict("RegistryMovesResult", {
-    "blocked": NotRequired[list[RegistryMovesResult_BlockedItem]],  # Kinds of action that are refused because of this key or your passkeys.
-    "moves": list[RegistryMovesResult_MovesItem] | None,
-    "partial": NotRequired[bool],  # The decision is too large to try every move, so some may be missing.
+RegistryListParams = TypedDict("RegistryListParams", {
+    "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
+    "domain": NotRequired[str],  # Only principals with a grant in this domain.
+    "kind": NotRequired[Literal['agent', 'human', 'operator']],
+    "limit": NotRequired[int],  # Maximum number of principals; 100 by default.
+    "operator": NotRequired[str],  # Only principals managed by this operator.
+    "stale": NotRequired[bool],
 })
 RegistryOwnParams = TypedDict("RegistryOwnParams", {
     "id": str,  # The agent.
     "owner": str,  # A human of the same operator. Revoking that person revokes the agent.
 })
-RegistryOwnResult = TypedDict("RegistryOwnResult", {
-    "id": str,  # The agent.
-    "owner": str,  # A human of the same operator. Revoking that person revokes the agent.
-})
-RegistryPasskeyParams_Jwk = TypedDict("RegistryPasskeyParams_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-RegistryPasskeyParams_Passkey = TypedDict("RegistryPasskeyParams_Passkey", {
-    "authenticator_data": str,  # As the browser gives it, in base64url without padding.
-    "client_data": str,  # clientDataJSON, likewise.
-    "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # Likewise.
-})
-RegistryPasskeyParams_Proof = TypedDict("RegistryPasskeyParams_Proof", {
-    "authenticator_data": str,  # As the browser gives it, in base64url without padding.
-    "client_data": str,  # clientDataJSON, likewise.
-    "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # Likewise.
-})
+RegistryOwnResult: TypeAlias = RegistryOwnParams
 RegistryPasskeyParams = TypedDict("RegistryPasskeyParams", {
     "credential_id": str,  # The credential's raw id, in base64url without padding.
     "jwk": RegistryPasskeyParams_Jwk,
     "name": str,
     "origins": Sequence[str],  # The web origins of the pages that may use it, each within rp_id.
-    "passkey": NotRequired[RegistryPasskeyParams_Passkey],  # An assertion by one of your passkeys. Required if you have one.
-    "proof": RegistryPasskeyParams_Proof,  # An assertion by the new passkey.
+    "passkey": NotRequired[AgoraVetoParams_Passkey],  # An assertion by one of your passkeys. Required if you have one.
+    "proof": AgoraVetoParams_Passkey,  # An assertion by the new passkey.
     "rp_id": str,  # The relying party ID, a DNS name.
-})
-RegistryPasskeyResult_Jwk = TypedDict("RegistryPasskeyResult_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
 })
 RegistryPasskeyResult = TypedDict("RegistryPasskeyResult", {
     "credential_id": str,
     "id": str,  # The principal.
-    "jwk": RegistryPasskeyResult_Jwk,
+    "jwk": RegistryPasskeyParams_Jwk,
     "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "line": str,  # Its line for the keys file of proof verify.
     "name": NotRequired[str],  # Absent once it has been erased.
@@ -9619,64 +4083,26 @@ RegistryPasskeyResult = TypedDict("RegistryPasskeyResult", {
     "rp_id": str,  # The relying party ID, a DNS name.
     "since_ms": int,
 })
-RegistryPasskeysParams = TypedDict("RegistryPasskeysParams", {
-    "id": str,
-    "stale": NotRequired[bool],
-})
-RegistryPasskeysResult_PasskeysItem_Jwk = TypedDict("RegistryPasskeysResult_PasskeysItem_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-RegistryPasskeysResult_PasskeysItem = TypedDict("RegistryPasskeysResult_PasskeysItem", {
-    "credential_id": str,
-    "id": str,  # The principal.
-    "jwk": RegistryPasskeysResult_PasskeysItem_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "line": str,  # Its line for the keys file of proof verify.
-    "name": NotRequired[str],  # Absent once it has been erased.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-    "since_ms": int,
-})
+RegistryPasskeysResult_PasskeysItem: TypeAlias = RegistryPasskeyResult
 RegistryPasskeysResult = TypedDict("RegistryPasskeysResult", {
-    "passkeys": list[RegistryPasskeysResult_PasskeysItem] | None,
-})
-RegistryQuotaParams_Quota = TypedDict("RegistryQuotaParams_Quota", {
-    "actions_per_hour": int,  # Actions an hour, refused ones included.
-    "bytes_per_hour": int,  # Bytes of signed actions an hour.
-    "open": int,  # Rounds, proposals and Coalitions that have not ended.
+    "passkeys": list[RegistryPasskeyResult] | None,
 })
 RegistryQuotaParams = TypedDict("RegistryQuotaParams", {
     "principal": str,  # An agent or a human that you manage, or any operator.
-    "quota": NotRequired[RegistryQuotaParams_Quota],  # The new quota. Omit it to restore the default.
-})
-RegistryQuotaResult_Quota = TypedDict("RegistryQuotaResult_Quota", {
-    "actions_per_hour": int,  # Actions an hour, refused ones included.
-    "bytes_per_hour": int,  # Bytes of signed actions an hour.
-    "open": int,  # Rounds, proposals and Coalitions that have not ended.
+    "quota": NotRequired[RegistryListItem_Quota],  # The new quota. Omit it to restore the default.
 })
 RegistryQuotaResult = TypedDict("RegistryQuotaResult", {
     "approvals": list[str] | None,  # Operators that have requested this quota.
     "in_force": bool,  # False while more operators must request the same quota.
     "needed": int,
     "principal": str,
-    "quota": RegistryQuotaResult_Quota,  # The requested quota.
-})
-RegistryRegisterParams_Jwk = TypedDict("RegistryRegisterParams_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
+    "quota": RegistryListItem_Quota,  # The requested quota.
 })
 RegistryRegisterParams = TypedDict("RegistryRegisterParams", {
     "any_cluster": NotRequired[bool],  # The proof has * as its cluster.
     "any_operator": NotRequired[bool],  # The proof has * as its operator.
     "id": str,  # The new principal's id; never freed.
-    "jwk": NotRequired[RegistryRegisterParams_Jwk],  # Its Ed25519 public key (RFC 8037). Without one, it signs only with the devices that invitations enrol.
+    "jwk": NotRequired[RegistryListItem_Jwk],  # Its Ed25519 public key (RFC 8037). Without one, it signs only with the devices that invitations enrol.
     "kind": Literal['agent', 'human'],
     "name": NotRequired[str],  # Display name.
     "owner": NotRequired[str],  # For an agent: a human of the same operator. Revoking that person revokes the agent.
@@ -9690,17 +4116,11 @@ RegistryRegisterResult = TypedDict("RegistryRegisterResult", {
     "operator": str,
     "owner": NotRequired[str],
 })
-RegistryRevokeParams_Passkey = TypedDict("RegistryRevokeParams_Passkey", {
-    "authenticator_data": str,  # As the browser gives it, in base64url without padding.
-    "client_data": str,  # clientDataJSON, likewise.
-    "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # Likewise.
-})
 RegistryRevokeParams = TypedDict("RegistryRevokeParams", {
     "id": str,
     "invited": NotRequired[Literal['keep', 'revoke']],  # What becomes of the devices that others have enrolled through links of this person or key. By default they stay when a person is revoked, and end when one key is. revoke also works after the person or key has ended.
     "kid": NotRequired[str],  # RFC 7638 thumbprint of the key or passkey to revoke. Omit it to revoke the principal permanently.
-    "passkey": NotRequired[RegistryRevokeParams_Passkey],  # An assertion by one of your passkeys. Required to revoke a passkey of your own, except from a device with the scope people that does not expire.
+    "passkey": NotRequired[AgoraVetoParams_Passkey],  # An assertion by one of your passkeys. Required to revoke a passkey of your own, except from a device with the scope people that does not expire.
     "reason": str,
 })
 RegistryRevokeResult = TypedDict("RegistryRevokeResult", {
@@ -9708,16 +4128,10 @@ RegistryRevokeResult = TypedDict("RegistryRevokeResult", {
     "kid": NotRequired[str],
     "reason": str,
 })
-RegistryRotateParams_Jwk = TypedDict("RegistryRotateParams_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
 RegistryRotateParams = TypedDict("RegistryRotateParams", {
     "any_cluster": NotRequired[bool],  # The proof has * as its cluster.
     "id": str,
-    "jwk": RegistryRotateParams_Jwk,  # The new Ed25519 public key (RFC 8037).
+    "jwk": RegistryListItem_Jwk,  # The new Ed25519 public key (RFC 8037).
     "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}.
 })
 RegistryRotateResult = TypedDict("RegistryRotateResult", {
@@ -9725,70 +4139,11 @@ RegistryRotateResult = TypedDict("RegistryRotateResult", {
     "kid": str,
     "previous": NotRequired[str],
 })
-RegistrySetDomainParams_Passkey = TypedDict("RegistrySetDomainParams_Passkey", {
-    "authenticator_data": str,  # As the browser gives it, in base64url without padding.
-    "client_data": str,  # clientDataJSON, likewise.
-    "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # Likewise.
-})
-RegistrySetDomainParams_Record_Acp = TypedDict("RegistrySetDomainParams_Record_Acp", {
-    "clearances": NotRequired[Mapping[str, int]],  # The highest classification that each principal may read; 0 by default.
-    "escalate": NotRequired[str],  # Id of a policy that escalates every proposal to a human.
-    "grace_ms": NotRequired[int],  # Milliseconds after expires_at during which responses are still accepted.
-    "hypotheses": NotRequired[Literal['auto', 'respond']],  # When hypotheses resolve: on submission (auto) or after one response (respond).
-    "levels": NotRequired[Sequence[str]],  # Names of the classification levels, starting at level 0.
-    "responsible": NotRequired[Sequence[str]],  # If set, only these humans may resolve escalations.
-})
-RegistrySetDomainParams_Record_Change_GroupsItem = TypedDict("RegistrySetDomainParams_Record_Change_GroupsItem", {
-    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
-    "members": NotRequired[Mapping[str, str]],  # The principals, each with the origin that their signing key must have, or their passkey.
-    "need": int,
-})
-RegistrySetDomainParams_Record_Change = TypedDict("RegistrySetDomainParams_Record_Change", {
-    "emergency": NotRequired[Mapping[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key, or their passkey.
-    "groups": Sequence[RegistrySetDomainParams_Record_Change_GroupsItem],  # Every group must give its approvals. An approver counts only in the first group that has them.
-    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
-    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
-    "passkey": NotRequired[bool],  # Every yes needs a passkey. members and emergency then pin passkeys instead of origins.
-    "reason": NotRequired[bool],  # Every yes must give a reason.
-    "standing": NotRequired[bool],  # Permits standing approvals.
-    "veto": NotRequired[bool],  # A no from anybody who has a seat rejects the request at once.
-})
-RegistrySetDomainParams_Record_Rule_GroupsItem = TypedDict("RegistrySetDomainParams_Record_Rule_GroupsItem", {
-    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
-    "members": NotRequired[Mapping[str, str]],  # The principals, each with the origin that their signing key must have, or their passkey.
-    "need": int,
-})
-RegistrySetDomainParams_Record_Rule = TypedDict("RegistrySetDomainParams_Record_Rule", {
-    "emergency": NotRequired[Mapping[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key, or their passkey.
-    "groups": Sequence[RegistrySetDomainParams_Record_Rule_GroupsItem],  # Every group must give its approvals. An approver counts only in the first group that has them.
-    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
-    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
-    "passkey": NotRequired[bool],  # Every yes needs a passkey. members and emergency then pin passkeys instead of origins.
-    "reason": NotRequired[bool],  # Every yes must give a reason.
-    "standing": NotRequired[bool],  # Permits standing approvals.
-    "veto": NotRequired[bool],  # A no from anybody who has a seat rejects the request at once.
-})
-RegistrySetDomainParams_Record = TypedDict("RegistrySetDomainParams_Record", {
-    "acp": NotRequired[RegistrySetDomainParams_Record_Acp],  # Replaces the operators' ACP settings here.
-    "change": NotRequired[RegistrySetDomainParams_Record_Change],  # Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too.
-    "domain": str,  # A domain, or a domain and everything below it (acme.*). It must lie within a claim.
-    "owners": Sequence[str],  # The operators whose principals count where this record applies. A new owner must agree too.
-    "policy": NotRequired[str],  # A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes.
-    "readers": NotRequired[Literal['members', 'everybody']],  # Who may read the decisions under the rule; by default everybody.
-    "rule": NotRequired[RegistrySetDomainParams_Record_Rule],  # Who must approve a decision here. Without a rule, the owners' grants decide.
-})
 RegistrySetDomainParams = TypedDict("RegistrySetDomainParams", {
-    "passkey": NotRequired[RegistrySetDomainParams_Passkey],  # An assertion by one of your passkeys. Required of members if the rule for changes asks for passkeys.
+    "passkey": NotRequired[AgoraVetoParams_Passkey],  # An assertion by one of your passkeys. Required of members if the rule for changes asks for passkeys.
     "previous": NotRequired[int],  # The version of the record that this one replaces. Omit it if the pattern has no record of its own.
     "previous_sha256": NotRequired[str],  # Hash of the canonical JSON of what the signer was shown as current: the record that applies, or {domain} if none does, with the present owners as its owners. Compute it yourself, so that no node can hide a difference.
-    "record": RegistrySetDomainParams_Record,
-})
-RegistrySetDomainResult_Version = TypedDict("RegistrySetDomainResult_Version", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
+    "record": NodeCheckPolicyParams_Record,
 })
 RegistrySetDomainResult = TypedDict("RegistrySetDomainResult", {
     "agreed": list[str] | None,  # Those who have sent this text and count.
@@ -9801,10 +4156,7 @@ RegistrySetDomainResult = TypedDict("RegistrySetDomainResult", {
     "passkey": NotRequired[bool],  # The members' agreement needs a passkey. The owners' needs none.
     "passkeys": NotRequired[dict[str, str]],  # The kid of the passkey that is pinned for each member. Holders have none.
     "sha256": str,  # Of the proposed record. It identifies the change.
-    "version": NotRequired[RegistrySetDomainResult_Version],  # Present once the record applies.
-})
-RegistrySharedParams = TypedDict("RegistrySharedParams", {
-    "stale": NotRequired[bool],
+    "version": NotRequired[AcpGetResult_Rule],  # Present once the record applies.
 })
 RegistrySharedResult_DomainsItem = TypedDict("RegistrySharedResult_DomainsItem", {
     "operators": list[str] | None,  # Those whose principals have authority there, by this pattern or a wider one.
@@ -9815,91 +4167,28 @@ RegistrySharedResult = TypedDict("RegistrySharedResult", {
     "domains": list[RegistrySharedResult_DomainsItem] | None,
     "omitted": NotRequired[int],  # How many further domains are shared.
 })
-RegistrySpareParams_Jwk = TypedDict("RegistrySpareParams_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
 RegistrySpareParams = TypedDict("RegistrySpareParams", {
-    "jwk": RegistrySpareParams_Jwk,  # The new Ed25519 public key (RFC 8037).
+    "jwk": RegistryListItem_Jwk,  # The new Ed25519 public key (RFC 8037).
     "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal.
-})
-RegistrySpareResult_Jwk = TypedDict("RegistrySpareResult_Jwk", {
-    "crv": Literal['Ed25519'],
-    "kid": NotRequired[str],  # RFC 7638 thumbprint
-    "kty": Literal['OKP'],
-    "x": str,
-})
-RegistrySpareResult = TypedDict("RegistrySpareResult", {
-    "device_expires_ms": NotRequired[int],  # For an invitation: when its device will expire, if ever.
-    "expires_ms": NotRequired[int],  # Absent for a key that never expires.
-    "id": str,  # The principal.
-    "installed_by": NotRequired[str],  # The operator that installed the origin. Only in registry.keys.
-    "issuer": str,  # The key that signed the invitation or the delegation.
-    "jwk": NotRequired[RegistrySpareResult_Jwk],  # The public key. Only in registry.keys, from state-machine version 4.
-    "kid": str,
-    "name": NotRequired[str],
-    "origin": NotRequired[str],  # The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys.
-    "recovered": NotRequired[bool],  # The device was enrolled with a recovery code, which its issuer had made.
-    "recovery": NotRequired[bool],  # The invitation is the principal's recovery code.
-    "role": Literal['invitation', 'device', 'delegation', 'spare'],
-    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both.
-    "since_ms": int,
 })
 RegistryUngrantParams = TypedDict("RegistryUngrantParams", {
     "pattern": str,
     "principal": str,
 })
-RegistryUngrantResult = TypedDict("RegistryUngrantResult", {
-    "pattern": str,
-    "principal": str,
-})
-RegistryWantedParams = TypedDict("RegistryWantedParams", {
-    "stale": NotRequired[bool],
-})
-RegistryWantedResult_QuotasItem_Quota = TypedDict("RegistryWantedResult_QuotasItem_Quota", {
-    "actions_per_hour": int,  # Actions an hour, refused ones included.
-    "bytes_per_hour": int,  # Bytes of signed actions an hour.
-    "open": int,  # Rounds, proposals and Coalitions that have not ended.
-})
-RegistryWantedResult_QuotasItem = TypedDict("RegistryWantedResult_QuotasItem", {
-    "approvals": list[str] | None,  # Operators that have requested this quota.
-    "needed": int,
-    "principal": str,
-    "quota": NotRequired[RegistryWantedResult_QuotasItem_Quota],  # Absent if the default quota is requested.
-})
+RegistryUngrantResult: TypeAlias = RegistryUngrantParams
 RegistryWantedResult = TypedDict("RegistryWantedResult", {
     "quotas": list[RegistryWantedResult_QuotasItem] | None,
 })
-RegistryWithdrawDomainParams_Passkey = TypedDict("RegistryWithdrawDomainParams_Passkey", {
-    "authenticator_data": str,  # As the browser gives it, in base64url without padding.
-    "client_data": str,  # clientDataJSON, likewise.
-    "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # Likewise.
-})
 RegistryWithdrawDomainParams = TypedDict("RegistryWithdrawDomainParams", {
     "change": NotRequired[str],  # A pending change. Its proposer ends it. Anybody else who is asked takes back their agreement, and is not asked again.
-    "passkey": NotRequired[RegistryWithdrawDomainParams_Passkey],  # An assertion by your passkey. Required if the rule for changes pins one for you.
+    "passkey": NotRequired[AgoraVetoParams_Passkey],  # An assertion by your passkey. Required if the rule for changes pins one for you.
     "reset": NotRequired[str],  # A claim whose reset is pending. Only an owner that the new claim names can call it off.
 })
-RegistryWithdrawDomainResult_Passkey = TypedDict("RegistryWithdrawDomainResult_Passkey", {
-    "authenticator_data": str,  # As the browser gives it, in base64url without padding.
-    "client_data": str,  # clientDataJSON, likewise.
-    "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # Likewise.
-})
-RegistryWithdrawDomainResult = TypedDict("RegistryWithdrawDomainResult", {
-    "change": NotRequired[str],  # A pending change. Its proposer ends it. Anybody else who is asked takes back their agreement, and is not asked again.
-    "passkey": NotRequired[RegistryWithdrawDomainResult_Passkey],  # An assertion by your passkey. Required if the rule for changes pins one for you.
-    "reset": NotRequired[str],  # A claim whose reset is pending. Only an owner that the new claim names can call it off.
-})
+RegistryWithdrawDomainResult: TypeAlias = RegistryWithdrawDomainParams
 RetentionPurgedParams = TypedDict("RetentionPurgedParams", {
     "erasure": int,  # The last erasure whose text is in none of the node's files.
 })
-RetentionPurgedResult = TypedDict("RetentionPurgedResult", {
-    "erasure": int,  # The last erasure whose text is in none of the node's files.
-})
+RetentionPurgedResult: TypeAlias = RetentionPurgedParams
 RetentionStatusParams = TypedDict("RetentionStatusParams", {
     "after": NotRequired[int],  # List the 100 erasures after this number. By default the last 100 are listed.
     "stale": NotRequired[bool],
@@ -9923,9 +4212,6 @@ RetentionStatusResult = TypedDict("RetentionStatusResult", {
     "leaves": int,  # The decision log is archived below this leaf.
     "segments": int,  # Number of archive files.
 })
-RpcDiscoverParams = TypedDict("RpcDiscoverParams", {
-})
-RpcDiscoverResult: TypeAlias = Any
 WebhookAddParams = TypedDict("WebhookAddParams", {
     "after": NotRequired[int],  # Start after this index of the decision log; by default only new events are delivered.
     "form": NotRequired[Literal['log', 'pulse']],  # Event format: log (the default) for the events of all protocols, or pulse for the phases of Deliberatic rounds.
@@ -9934,139 +4220,17 @@ WebhookAddParams = TypedDict("WebhookAddParams", {
     "url": str,  # Where events are sent: https, or http where the nodes' operators allow the address.
     "wait": NotRequired[Literal['attested', 'ordered']],  # Finality that an event must reach before delivery; attested by default.
 })
-WebhookAddResult_Push = TypedDict("WebhookAddResult_Push", {
-    "auth": str,  # Its authentication secret.
-    "p256dh": str,  # The subscription's public key.
-    "vapid": str,  # The private P-256 key whose public key the subscription names.
-})
-WebhookAddResult = TypedDict("WebhookAddResult", {
-    "console": NotRequired[str],
-    "created_ms": int,
-    "failing_ms": NotRequired[int],
-    "form": str,
-    "kid": NotRequired[str],  # The key that added the webhook, or resumed it after that key ended. Absent if it was added before state-machine version 3.
-    "last": int,
-    "operator": str,
-    "owner": str,
-    "paused": NotRequired[bool],
-    "problem": NotRequired[str],
-    "push": NotRequired[WebhookAddResult_Push],
-    "run": int,
-    "subject": NotRequired[str],
-    "team": NotRequired[str],
-    "through": int,
-    "types": NotRequired[list[str]],
-    "url": str,
-    "wait": str,
-    "webhook": str,
-})
-WebhookAddPushParams_Keys = TypedDict("WebhookAddPushParams_Keys", {
-    "auth": str,  # Its authentication secret.
-    "p256dh": str,  # The subscription's public key.
-    "vapid": str,  # The private P-256 key whose public key the subscription names.
-})
-WebhookAddPushParams = TypedDict("WebhookAddPushParams", {
-    "keys": WebhookAddPushParams_Keys,
-    "url": str,  # The endpoint of a browser's push subscription.
-})
-WebhookAddPushResult_Push = TypedDict("WebhookAddPushResult_Push", {
-    "auth": str,  # Its authentication secret.
-    "p256dh": str,  # The subscription's public key.
-    "vapid": str,  # The private P-256 key whose public key the subscription names.
-})
-WebhookAddPushResult = TypedDict("WebhookAddPushResult", {
-    "console": NotRequired[str],
-    "created_ms": int,
-    "failing_ms": NotRequired[int],
-    "form": str,
-    "kid": NotRequired[str],  # The key that added the webhook, or resumed it after that key ended. Absent if it was added before state-machine version 3.
-    "last": int,
-    "operator": str,
-    "owner": str,
-    "paused": NotRequired[bool],
-    "problem": NotRequired[str],
-    "push": NotRequired[WebhookAddPushResult_Push],
-    "run": int,
-    "subject": NotRequired[str],
-    "team": NotRequired[str],
-    "through": int,
-    "types": NotRequired[list[str]],
-    "url": str,
-    "wait": str,
-    "webhook": str,
-})
-WebhookAddSlackParams = TypedDict("WebhookAddSlackParams", {
-    "console": str,  # Address of the console that the messages link to, such as https://deliberd.example.
-    "team": NotRequired[Literal['changes', 'commands']],  # Makes it a team's channel, which hears of the tool calls that need a colleague, also restricted ones. With commands, messages name the command. Only for an operator or its lead. Needs state-machine version 5.
-    "types": NotRequired[Sequence[str]],  # Event types or patterns, such as acp.*; all by default.
-    "url": str,  # An incoming webhook of Slack or Mattermost.
-})
-WebhookAddSlackResult_Push = TypedDict("WebhookAddSlackResult_Push", {
-    "auth": str,  # Its authentication secret.
-    "p256dh": str,  # The subscription's public key.
-    "vapid": str,  # The private P-256 key whose public key the subscription names.
-})
-WebhookAddSlackResult = TypedDict("WebhookAddSlackResult", {
-    "console": NotRequired[str],
-    "created_ms": int,
-    "failing_ms": NotRequired[int],
-    "form": str,
-    "kid": NotRequired[str],  # The key that added the webhook, or resumed it after that key ended. Absent if it was added before state-machine version 3.
-    "last": int,
-    "operator": str,
-    "owner": str,
-    "paused": NotRequired[bool],
-    "problem": NotRequired[str],
-    "push": NotRequired[WebhookAddSlackResult_Push],
-    "run": int,
-    "subject": NotRequired[str],
-    "team": NotRequired[str],
-    "through": int,
-    "types": NotRequired[list[str]],
-    "url": str,
-    "wait": str,
-    "webhook": str,
-})
-WebhookDeliveredParams_MarksItem = TypedDict("WebhookDeliveredParams_MarksItem", {
-    "last": int,
-    "problem": NotRequired[str],  # Why delivery of the next event fails; gone if the receiver wants no more events.
-    "run": int,
-    "through": int,
-    "webhook": str,
-})
-WebhookDeliveredParams = TypedDict("WebhookDeliveredParams", {
-    "marks": Sequence[WebhookDeliveredParams_MarksItem],
-})
-WebhookDeliveredResult = TypedDict("WebhookDeliveredResult", {
-    "done": bool,
-})
-WebhookKeyParams = TypedDict("WebhookKeyParams", {
-    "key": str,  # x of the public key with which the node signs what it delivers.
-})
-WebhookKeyResult = TypedDict("WebhookKeyResult", {
-    "done": bool,
-})
-WebhookKeysParams = TypedDict("WebhookKeysParams", {
-    "stale": NotRequired[bool],
-})
-WebhookKeysResult_KeysItem = TypedDict("WebhookKeysResult_KeysItem", {
-    "key": str,
-    "node": str,
-    "public": str,
-})
-WebhookKeysResult = TypedDict("WebhookKeysResult", {
-    "keys": list[WebhookKeysResult_KeysItem] | None,
-})
-WebhookListParams = TypedDict("WebhookListParams", {
-    "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
-    "limit": NotRequired[int],  # Maximum number of webhooks; 100 by default.
-    "stale": NotRequired[bool],
-})
 WebhookListItem_Push = TypedDict("WebhookListItem_Push", {
     "auth": str,  # Its authentication secret.
     "p256dh": str,  # The subscription's public key.
     "vapid": str,  # The private P-256 key whose public key the subscription names.
 })
+WebhookAddResult_Push: TypeAlias = WebhookListItem_Push
+WebhookAddPushParams_Keys: TypeAlias = WebhookListItem_Push
+WebhookAddPushResult_Push: TypeAlias = WebhookListItem_Push
+WebhookAddSlackResult_Push: TypeAlias = WebhookListItem_Push
+WebhookRemoveResult_Push: TypeAlias = WebhookListItem_Push
+WebhookResumeResult_Push: TypeAlias = WebhookListItem_Push
 WebhookListItem = TypedDict("WebhookListItem", {
     "console": NotRequired[str],
     "created_ms": int,
@@ -10088,90 +4252,62 @@ WebhookListItem = TypedDict("WebhookListItem", {
     "wait": str,
     "webhook": str,
 })
-WebhookRemoveParams = TypedDict("WebhookRemoveParams", {
-    "webhook": str,  # The webhook's id.
+WebhookAddResult: TypeAlias = WebhookListItem
+WebhookAddPushResult: TypeAlias = WebhookListItem
+WebhookAddSlackResult: TypeAlias = WebhookListItem
+WebhookRemoveResult: TypeAlias = WebhookListItem
+WebhookResumeResult: TypeAlias = WebhookListItem
+WebhookAddPushParams = TypedDict("WebhookAddPushParams", {
+    "keys": WebhookListItem_Push,
+    "url": str,  # The endpoint of a browser's push subscription.
 })
-WebhookRemoveResult_Push = TypedDict("WebhookRemoveResult_Push", {
-    "auth": str,  # Its authentication secret.
-    "p256dh": str,  # The subscription's public key.
-    "vapid": str,  # The private P-256 key whose public key the subscription names.
+WebhookAddSlackParams = TypedDict("WebhookAddSlackParams", {
+    "console": str,  # Address of the console that the messages link to, such as https://deliberd.example.
+    "team": NotRequired[Literal['changes', 'commands']],  # Makes it a team's channel, which hears of the tool calls that need a colleague, also restricted ones. With commands, messages name the command. Only for an operator or its lead. Needs state-machine version 5.
+    "types": NotRequired[Sequence[str]],  # Event types or patterns, such as acp.*; all by default.
+    "url": str,  # An incoming webhook of Slack or Mattermost.
 })
-WebhookRemoveResult = TypedDict("WebhookRemoveResult", {
-    "console": NotRequired[str],
-    "created_ms": int,
-    "failing_ms": NotRequired[int],
-    "form": str,
-    "kid": NotRequired[str],  # The key that added the webhook, or resumed it after that key ended. Absent if it was added before state-machine version 3.
+WebhookDeliveredParams_MarksItem = TypedDict("WebhookDeliveredParams_MarksItem", {
     "last": int,
-    "operator": str,
-    "owner": str,
-    "paused": NotRequired[bool],
-    "problem": NotRequired[str],
-    "push": NotRequired[WebhookRemoveResult_Push],
+    "problem": NotRequired[str],  # Why delivery of the next event fails; gone if the receiver wants no more events.
     "run": int,
-    "subject": NotRequired[str],
-    "team": NotRequired[str],
     "through": int,
-    "types": NotRequired[list[str]],
-    "url": str,
-    "wait": str,
     "webhook": str,
 })
-WebhookResumeParams = TypedDict("WebhookResumeParams", {
-    "after": NotRequired[int],  # Redeliver the events after this index of the decision log; by default delivery continues where it stopped.
-    "webhook": str,  # The webhook's id.
+WebhookDeliveredParams = TypedDict("WebhookDeliveredParams", {
+    "marks": Sequence[WebhookDeliveredParams_MarksItem],
 })
-WebhookResumeResult_Push = TypedDict("WebhookResumeResult_Push", {
-    "auth": str,  # Its authentication secret.
-    "p256dh": str,  # The subscription's public key.
-    "vapid": str,  # The private P-256 key whose public key the subscription names.
+WebhookKeyResult = TypedDict("WebhookKeyResult", {
+    "done": bool,
 })
-WebhookResumeResult = TypedDict("WebhookResumeResult", {
-    "console": NotRequired[str],
-    "created_ms": int,
-    "failing_ms": NotRequired[int],
-    "form": str,
-    "kid": NotRequired[str],  # The key that added the webhook, or resumed it after that key ended. Absent if it was added before state-machine version 3.
-    "last": int,
-    "operator": str,
-    "owner": str,
-    "paused": NotRequired[bool],
-    "problem": NotRequired[str],
-    "push": NotRequired[WebhookResumeResult_Push],
-    "run": int,
-    "subject": NotRequired[str],
-    "team": NotRequired[str],
-    "through": int,
-    "types": NotRequired[list[str]],
-    "url": str,
-    "wait": str,
-    "webhook": str,
+WebhookDeliveredResult: TypeAlias = WebhookKeyResult
+WebhookKeyParams = TypedDict("WebhookKeyParams", {
+    "key": str,  # x of the public key with which the node signs what it delivers.
+})
+WebhookKeysResult_KeysItem = TypedDict("WebhookKeysResult_KeysItem", {
+    "key": str,
+    "node": str,
+    "public": str,
+})
+WebhookKeysResult = TypedDict("WebhookKeysResult", {
+    "keys": list[WebhookKeysResult_KeysItem] | None,
+})
+WebhookListParams = TypedDict("WebhookListParams", {
+    "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
+    "limit": NotRequired[int],  # Maximum number of webhooks; 100 by default.
+    "stale": NotRequired[bool],
 })
 WebhookTestParams = TypedDict("WebhookTestParams", {
+    "webhook": str,  # The webhook's id.
+})
+WebhookRemoveParams: TypeAlias = WebhookTestParams
+WebhookResumeParams = TypedDict("WebhookResumeParams", {
+    "after": NotRequired[int],  # Redeliver the events after this index of the decision log; by default delivery continues where it stopped.
     "webhook": str,  # The webhook's id.
 })
 WebhookTestResult = TypedDict("WebhookTestResult", {
     "after": int,
     "webhook": str,
-})
-AcpConfiguredData_ClearancesItem = TypedDict("AcpConfiguredData_ClearancesItem", {
-    "kind": NotRequired[Literal['agent', 'human', 'operator']],
-    "level": NotRequired[int],  # Clearance level. Omit it to remove the setting.
-    "principal": NotRequired[str],
-})
-AcpConfiguredData_EscalateItem = TypedDict("AcpConfiguredData_EscalateItem", {
-    "domain": str,  # A domain, a domain and everything below it (risk.*), or everything (*).
-    "policy": str,  # Id of the policy, kept with the escalation.
-})
-AcpConfiguredData_ResponsibleItem = TypedDict("AcpConfiguredData_ResponsibleItem", {
-    "domain": str,
-    "humans": NotRequired[list[str]],  # If set, only these humans are asked and may resolve the escalation.
-    "name": str,
-})
-AcpConfiguredData_SharedClearancesItem = TypedDict("AcpConfiguredData_SharedClearancesItem", {
-    "kind": NotRequired[Literal['agent', 'human', 'operator']],
-    "level": NotRequired[int],  # Clearance level. Omit it to remove the setting.
-    "principal": NotRequired[str],
 })
 AcpConfiguredData = TypedDict("AcpConfiguredData", {
     "action_id": str,
@@ -10184,111 +4320,8 @@ AcpConfiguredData = TypedDict("AcpConfiguredData", {
     "operator": NotRequired[str],  # In a cluster with several operators: the one whose principals' proposals have these settings.
     "own": NotRequired[list[str]],  # The fields that this operator has set. The others come from the shared settings.
     "responsible": NotRequired[list[AcpConfiguredData_ResponsibleItem]],
-    "shared_clearances": NotRequired[list[AcpConfiguredData_SharedClearancesItem]],  # Clearances from the shared settings that this operator has not replaced. They admit no other operator's principal to a tool call.
+    "shared_clearances": NotRequired[list[AcpConfiguredData_ClearancesItem]],  # Clearances from the shared settings that this operator has not replaced. They admit no other operator's principal to a tool call.
     "writes_shared": NotRequired[bool],  # This operator owns a quorum of the voters, so it changes the shared settings too.
-})
-AcpDecidedData_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpDecidedData_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpDecidedData_Approval_ApproversItem_Passkey = TypedDict("AcpDecidedData_Approval_ApproversItem_Passkey", {
-    "jwk": AcpDecidedData_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpDecidedData_Approval_ApproversItem = TypedDict("AcpDecidedData_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpDecidedData_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpDecidedData_Approval_Emergency_Passkey_Jwk = TypedDict("AcpDecidedData_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AcpDecidedData_Approval_Emergency_Passkey = TypedDict("AcpDecidedData_Approval_Emergency_Passkey", {
-    "jwk": AcpDecidedData_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AcpDecidedData_Approval_Emergency = TypedDict("AcpDecidedData_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AcpDecidedData_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AcpDecidedData_Approval_Rule = TypedDict("AcpDecidedData_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AcpDecidedData_Approval = TypedDict("AcpDecidedData_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AcpDecidedData_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AcpDecidedData_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AcpDecidedData_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-AcpDecidedData_Exact = TypedDict("AcpDecidedData_Exact", {
-    "votes_against": str,
-    "votes_for": str,
-})
-AcpDecidedData_RequiresItem = TypedDict("AcpDecidedData_RequiresItem", {
-    "answer": NotRequired[Any],  # For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes.
-    "document_sha256": NotRequired[str],  # For bounce: SHA-256 of the document that the run must end with.
-    "id": str,  # An existing proposal, round or run.
-    "opener": NotRequired[str],  # Principal that must have opened the required proposal, round or run.
-    "outcome": NotRequired[str],  # The outcome, as its own protocol names it.
-    "progress": Literal['open', 'met', 'failed'],
-    "protocol": Literal['acp', 'agora', 'deliberatic', 'bounce'],
-})
-AcpDecidedData = TypedDict("AcpDecidedData", {
-    "action_id": NotRequired[str],
-    "actor": NotRequired[str],
-    "approval": NotRequired[AcpDecidedData_Approval],
-    "auto": NotRequired[bool],
-    "caused_by": str,
-    "decided_at": str,
-    "derived_from": NotRequired[list[str]],
-    "domain": str,
-    "escalation": NotRequired[str],
-    "event_id": str,
-    "event_type": Literal['decision'],
-    "exact": AcpDecidedData_Exact,
-    "outcome": Literal['approved', 'rejected', 'escalated', 'expired'],
-    "payload_hash": NotRequired[str],
-    "policy": NotRequired[str],
-    "proposal_id": str,
-    "requires": NotRequired[list[AcpDecidedData_RequiresItem]],
-    "responsible": NotRequired[str],
-    "schema_version": str,
-    "supersedes": NotRequired[str],
-    "trigger": Literal['quorum', 'timeout', 'manual'],
-    "unmet": NotRequired[Literal['open', 'failed']],
-    "votes_against": float,
-    "votes_for": float,
 })
 AcpRespondedData = TypedDict("AcpRespondedData", {
     "action_id": str,
@@ -10303,15 +4336,6 @@ AcpRespondedData = TypedDict("AcpRespondedData", {
     "trust_score": str,
     "weight": str,
 })
-AcpSubmittedData_RequiresItem = TypedDict("AcpSubmittedData_RequiresItem", {
-    "answer": NotRequired[Any],  # For deliberatic: the answer that must win. By default any verdict meets the requirement. At most 1024 bytes.
-    "document_sha256": NotRequired[str],  # For bounce: SHA-256 of the document that the run must end with.
-    "id": str,  # An existing proposal, round or run.
-    "opener": NotRequired[str],  # Principal that must have opened the required proposal, round or run.
-    "outcome": NotRequired[str],  # The outcome, as its own protocol names it.
-    "progress": Literal['open', 'met', 'failed'],
-    "protocol": Literal['acp', 'agora', 'deliberatic', 'bounce'],
-})
 AcpSubmittedData = TypedDict("AcpSubmittedData", {
     "action_id": str,
     "actor": str,
@@ -10324,42 +4348,11 @@ AcpSubmittedData = TypedDict("AcpSubmittedData", {
     "proposal_id": str,
     "quorum": int,
     "quorum_policy": NotRequired[str],
-    "requires": NotRequired[list[AcpSubmittedData_RequiresItem]],
+    "requires": NotRequired[list[AcpGetResult_RequiresItem]],
     "threshold": NotRequired[str],
     "type": str,
 })
-AgoraAcknowledgedData_Rule = TypedDict("AgoraAcknowledgedData_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraAcknowledgedData = TypedDict("AgoraAcknowledgedData", {
-    "acknowledgedBy": str,
-    "actionId": str,
-    "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
-    "declaredBy": str,  # The member who has ended the round as an emergency.
-    "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
-    "proposerId": str,
-    "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraAcknowledgedData_Rule],  # The domain's rule under which the round was opened, if it has one.
-    "waiting": NotRequired[list[str]],  # The members in whose inboxes the emergency stays.
-})
-AgoraDelegatedData_Rule = TypedDict("AgoraDelegatedData_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraDelegatedData_Tally = TypedDict("AgoraDelegatedData_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraDelegatedData = TypedDict("AgoraDelegatedData", {
+AgoraRevokedData = TypedDict("AgoraRevokedData", {
     "actionId": str,
     "agentId": str,
     "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
@@ -10368,20 +4361,11 @@ AgoraDelegatedData = TypedDict("AgoraDelegatedData", {
     "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "proposerId": str,
     "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraDelegatedData_Rule],  # The domain's rule under which the round was opened, if it has one.
-    "tally": AgoraDelegatedData_Tally,
+    "rule": NotRequired[AcpGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
+    "tally": AgoraListItem_Tally,
     "to": NotRequired[str],
 })
-AgoraProposedData_Quorum = TypedDict("AgoraProposedData_Quorum", {
-    "type": Literal['count', 'fraction'],
-    "value": Any,
-})
-AgoraProposedData_Rule = TypedDict("AgoraProposedData_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
+AgoraDelegatedData: TypeAlias = AgoraRevokedData
 AgoraProposedData = TypedDict("AgoraProposedData", {
     "actionHash": str,
     "actionId": str,
@@ -10391,78 +4375,14 @@ AgoraProposedData = TypedDict("AgoraProposedData", {
     "domain": NotRequired[str],
     "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "proposerId": str,
-    "quorum": AgoraProposedData_Quorum,  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
+    "quorum": AgoraListItem_Quorum,  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
     "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraProposedData_Rule],  # The domain's rule under which the round was opened, if it has one.
+    "rule": NotRequired[AcpGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "startWithinMs": NotRequired[int],
     "timeoutMs": NotRequired[int],
     "vetoers": list[str] | None,
     "voters": list[str] | None,
     "weights": dict[str, float] | None,
-})
-AgoraResolvedData_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraResolvedData_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraResolvedData_Approval_ApproversItem_Passkey = TypedDict("AgoraResolvedData_Approval_ApproversItem_Passkey", {
-    "jwk": AgoraResolvedData_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraResolvedData_Approval_ApproversItem = TypedDict("AgoraResolvedData_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraResolvedData_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraResolvedData_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraResolvedData_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-AgoraResolvedData_Approval_Emergency_Passkey = TypedDict("AgoraResolvedData_Approval_Emergency_Passkey", {
-    "jwk": AgoraResolvedData_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-AgoraResolvedData_Approval_Emergency = TypedDict("AgoraResolvedData_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[AgoraResolvedData_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-AgoraResolvedData_Approval_Rule = TypedDict("AgoraResolvedData_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraResolvedData_Approval = TypedDict("AgoraResolvedData_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[AgoraResolvedData_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[AgoraResolvedData_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[AgoraResolvedData_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 AgoraResolvedData_DissentItem = TypedDict("AgoraResolvedData_DissentItem", {
     "agentId": str,
@@ -10480,89 +4400,21 @@ AgoraResolvedData_Handover = TypedDict("AgoraResolvedData_Handover", {
     "targets": list[AgoraResolvedData_Handover_TargetsItem] | None,
     "updates": list[str] | None,  # For each of their ref updates, a hash that is the same in every request for that repository. At most the lowest 1,024.
 })
-AgoraResolvedData_Resolution_Emergency = TypedDict("AgoraResolvedData_Resolution_Emergency", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "choice": str,
-    "reason": NotRequired[str],
-})
-AgoraResolvedData_Resolution_Tally = TypedDict("AgoraResolvedData_Resolution_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraResolvedData_Resolution_Veto = TypedDict("AgoraResolvedData_Resolution_Veto", {
-    "agentId": str,
-    "castAt": NotRequired[int],
-    "reason": NotRequired[str],
-})
-AgoraResolvedData_Resolution_Withdrawal = TypedDict("AgoraResolvedData_Resolution_Withdrawal", {
-    "agentId": NotRequired[str],
-    "reason": NotRequired[str],
-})
-AgoraResolvedData_Resolution = TypedDict("AgoraResolvedData_Resolution", {
-    "emergency": NotRequired[AgoraResolvedData_Resolution_Emergency],
-    "outcome": str,
-    "resolvedAt": int,
-    "tally": NotRequired[AgoraResolvedData_Resolution_Tally],
-    "veto": NotRequired[AgoraResolvedData_Resolution_Veto],
-    "withdrawal": NotRequired[AgoraResolvedData_Resolution_Withdrawal],
-})
-AgoraResolvedData_Rule = TypedDict("AgoraResolvedData_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
 AgoraResolvedData = TypedDict("AgoraResolvedData", {
     "actionHash": str,
     "actionId": NotRequired[str],
     "agentId": NotRequired[str],
     "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
-    "approval": NotRequired[AgoraResolvedData_Approval],
+    "approval": NotRequired[AcpListItem_Approval],
     "castBy": NotRequired[dict[str, str]],
     "dissent": list[AgoraResolvedData_DissentItem] | None,
     "domain": NotRequired[str],
     "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "handover": NotRequired[AgoraResolvedData_Handover],  # The pushes for which a git server sends gate.redeem. From state-machine version 5.
     "proposerId": str,
-    "resolution": AgoraResolvedData_Resolution,
+    "resolution": AgoraListItem_Resolution,
     "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraResolvedData_Rule],  # The domain's rule under which the round was opened, if it has one.
-})
-AgoraRevokedData_Rule = TypedDict("AgoraRevokedData_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraRevokedData_Tally = TypedDict("AgoraRevokedData_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
-})
-AgoraRevokedData = TypedDict("AgoraRevokedData", {
-    "actionId": str,
-    "agentId": str,
-    "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
-    "before": NotRequired[str],
-    "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
-    "proposerId": str,
-    "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraRevokedData_Rule],  # The domain's rule under which the round was opened, if it has one.
-    "tally": AgoraRevokedData_Tally,
-    "to": NotRequired[str],
-})
-AgoraVetoedData_Rule = TypedDict("AgoraVetoedData_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
+    "rule": NotRequired[AcpGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
 })
 AgoraVetoedData = TypedDict("AgoraVetoedData", {
     "actionId": str,
@@ -10574,20 +4426,7 @@ AgoraVetoedData = TypedDict("AgoraVetoedData", {
     "proposerId": str,
     "reason": NotRequired[str],
     "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraVetoedData_Rule],  # The domain's rule under which the round was opened, if it has one.
-})
-AgoraVotedData_Rule = TypedDict("AgoraVotedData_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-AgoraVotedData_Tally = TypedDict("AgoraVotedData_Tally", {
-    "abstainWeight": float,
-    "noWeight": float,
-    "votersRegistered": int,
-    "votesCast": int,
-    "yesWeight": float,
+    "rule": NotRequired[AcpGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
 })
 AgoraVotedData = TypedDict("AgoraVotedData", {
     "actionId": str,
@@ -10601,138 +4440,22 @@ AgoraVotedData = TypedDict("AgoraVotedData", {
     "proposerId": str,
     "reason": NotRequired[str],
     "roundId": str,  # Name of the round, PROPOSER/ID.
-    "rule": NotRequired[AgoraVotedData_Rule],  # The domain's rule under which the round was opened, if it has one.
-    "tally": AgoraVotedData_Tally,
-})
-BounceAcceptedData_Turn = TypedDict("BounceAcceptedData_Turn", {
-    "agent": str,
-    "attempt": int,
-    "call": int,
-    "final": bool,
-    "pass": int,
-    "role": str,
-})
-BounceAcceptedData = TypedDict("BounceAcceptedData", {
-    "agents": list[str] | None,
-    "authors": list[str] | None,  # The agents with an accepted answer. A run can converge before the second has had a turn.
-    "calls": int,  # Number of answers so far, including rejected ones.
-    "deadline_ms": NotRequired[int],  # Deadline of the current turn, in Unix milliseconds.
-    "document_sha256": str,  # SHA-256 of the current document, which is the final one once the run has ended.
-    "outcome": NotRequired[Literal['converged', 'adjudicated', 'stuck', 'aborted']],
-    "passes": int,
-    "previous": str,  # SHA-256 of the last signed answer, or of the start. Each answer names the one before it.
-    "private": NotRequired[bool],
-    "reason": NotRequired[str],  # Why the run is stuck or was aborted.
-    "rules": NotRequired[int],  # 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document.
-    "run": str,
-    "starter": str,
-    "turn": NotRequired[BounceAcceptedData_Turn],  # The current turn; absent once the run has ended.
-})
-BounceEndedData_Turn = TypedDict("BounceEndedData_Turn", {
-    "agent": str,
-    "attempt": int,
-    "call": int,
-    "final": bool,
-    "pass": int,
-    "role": str,
-})
-BounceEndedData = TypedDict("BounceEndedData", {
-    "agents": list[str] | None,
-    "authors": list[str] | None,  # The agents with an accepted answer. A run can converge before the second has had a turn.
-    "calls": int,  # Number of answers so far, including rejected ones.
-    "deadline_ms": NotRequired[int],  # Deadline of the current turn, in Unix milliseconds.
-    "document_sha256": str,  # SHA-256 of the current document, which is the final one once the run has ended.
-    "outcome": NotRequired[Literal['converged', 'adjudicated', 'stuck', 'aborted']],
-    "passes": int,
-    "previous": str,  # SHA-256 of the last signed answer, or of the start. Each answer names the one before it.
-    "private": NotRequired[bool],
-    "reason": NotRequired[str],  # Why the run is stuck or was aborted.
-    "rules": NotRequired[int],  # 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document.
-    "run": str,
-    "starter": str,
-    "turn": NotRequired[BounceEndedData_Turn],  # The current turn; absent once the run has ended.
-})
-BounceRejectedData_Turn = TypedDict("BounceRejectedData_Turn", {
-    "agent": str,
-    "attempt": int,
-    "call": int,
-    "final": bool,
-    "pass": int,
-    "role": str,
-})
-BounceRejectedData = TypedDict("BounceRejectedData", {
-    "agents": list[str] | None,
-    "authors": list[str] | None,  # The agents with an accepted answer. A run can converge before the second has had a turn.
-    "calls": int,  # Number of answers so far, including rejected ones.
-    "deadline_ms": NotRequired[int],  # Deadline of the current turn, in Unix milliseconds.
-    "document_sha256": str,  # SHA-256 of the current document, which is the final one once the run has ended.
-    "outcome": NotRequired[Literal['converged', 'adjudicated', 'stuck', 'aborted']],
-    "passes": int,
-    "previous": str,  # SHA-256 of the last signed answer, or of the start. Each answer names the one before it.
-    "private": NotRequired[bool],
-    "reason": NotRequired[str],  # Why the run is stuck or was aborted.
-    "rules": NotRequired[int],  # 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document.
-    "run": str,
-    "starter": str,
-    "turn": NotRequired[BounceRejectedData_Turn],  # The current turn; absent once the run has ended.
-})
-BounceStartedData_Turn = TypedDict("BounceStartedData_Turn", {
-    "agent": str,
-    "attempt": int,
-    "call": int,
-    "final": bool,
-    "pass": int,
-    "role": str,
-})
-BounceStartedData = TypedDict("BounceStartedData", {
-    "agents": list[str] | None,
-    "authors": list[str] | None,  # The agents with an accepted answer. A run can converge before the second has had a turn.
-    "calls": int,  # Number of answers so far, including rejected ones.
-    "deadline_ms": NotRequired[int],  # Deadline of the current turn, in Unix milliseconds.
-    "document_sha256": str,  # SHA-256 of the current document, which is the final one once the run has ended.
-    "outcome": NotRequired[Literal['converged', 'adjudicated', 'stuck', 'aborted']],
-    "passes": int,
-    "previous": str,  # SHA-256 of the last signed answer, or of the start. Each answer names the one before it.
-    "private": NotRequired[bool],
-    "reason": NotRequired[str],  # Why the run is stuck or was aborted.
-    "rules": NotRequired[int],  # 2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document.
-    "run": str,
-    "starter": str,
-    "turn": NotRequired[BounceStartedData_Turn],  # The current turn; absent once the run has ended.
-})
-DeliberaticAmendmentSuggestedData = TypedDict("DeliberaticAmendmentSuggestedData", {
-    "at_ms": int,
-    "author": str,
-    "hash": str,
-    "name": str,
-    "version": int,
-    "votes": list[str] | None,
-})
-DeliberaticCertifiedData_Certificate = TypedDict("DeliberaticCertifiedData_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
+    "rule": NotRequired[AcpGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
+    "tally": AgoraListItem_Tally,
 })
 DeliberaticCertifiedData = TypedDict("DeliberaticCertifiedData", {
-    "certificate": DeliberaticCertifiedData_Certificate,
+    "certificate": DeliberaticDecidedData_Certificate,
     "round": str,
 })
-DeliberaticChallengedData = TypedDict("DeliberaticChallengedData", {
+DeliberaticSupportedData = TypedDict("DeliberaticSupportedData", {
     "agent": str,
     "answer": NotRequired[Any],
     "argument": str,
     "round": str,
     "target": NotRequired[str],
 })
-DeliberaticCheckedData_FindingsItem = TypedDict("DeliberaticCheckedData_FindingsItem", {
-    "argument": str,  # Id of the argument that has the quotation.
-    "found": bool,  # Whether the document has the text, apart from white space.
-    "item": int,  # Index of the quotation in the argument's evidence, from 0.
-    "sha256": str,  # What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text.
-})
+DeliberaticChallengedData: TypeAlias = DeliberaticSupportedData
+DeliberaticPositionedData: TypeAlias = DeliberaticSupportedData
 DeliberaticCheckedData_Outcome = TypedDict("DeliberaticCheckedData_Outcome", {
     "clear": bool,
     "gap_nano": int | None,
@@ -10740,17 +4463,16 @@ DeliberaticCheckedData_Outcome = TypedDict("DeliberaticCheckedData_Outcome", {
     "tau_nano": int,
     "winner": str,
 })
+DeliberaticEvaluatedData_Outcome: TypeAlias = DeliberaticCheckedData_Outcome
+DeliberaticEvidenceAddedData_Outcome: TypeAlias = DeliberaticCheckedData_Outcome
+DeliberaticEvidenceClosedData_Outcome: TypeAlias = DeliberaticCheckedData_Outcome
+DeliberaticMeasuredData_Outcome: TypeAlias = DeliberaticCheckedData_Outcome
+DeliberaticPreparedData_Outcome: TypeAlias = DeliberaticCheckedData_Outcome
 DeliberaticCheckedData = TypedDict("DeliberaticCheckedData", {
     "checker": str,
-    "findings": list[DeliberaticCheckedData_FindingsItem] | None,
+    "findings": list[DeliberaticCheckParams_FindingsItem] | None,
     "outcome": NotRequired[DeliberaticCheckedData_Outcome],
     "round": str,
-})
-DeliberaticConfirmedData_Count = TypedDict("DeliberaticConfirmedData_Count", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
 })
 DeliberaticConfirmedData = TypedDict("DeliberaticConfirmedData", {
     "accept": bool,
@@ -10758,156 +4480,6 @@ DeliberaticConfirmedData = TypedDict("DeliberaticConfirmedData", {
     "count": NotRequired[DeliberaticConfirmedData_Count],
     "round": str,
     "standing": bool,
-    "winner": NotRequired[str],
-})
-DeliberaticDecidedData_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticDecidedData_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticDecidedData_Approval_ApproversItem_Passkey = TypedDict("DeliberaticDecidedData_Approval_ApproversItem_Passkey", {
-    "jwk": DeliberaticDecidedData_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticDecidedData_Approval_ApproversItem = TypedDict("DeliberaticDecidedData_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticDecidedData_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticDecidedData_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticDecidedData_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-DeliberaticDecidedData_Approval_Emergency_Passkey = TypedDict("DeliberaticDecidedData_Approval_Emergency_Passkey", {
-    "jwk": DeliberaticDecidedData_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-DeliberaticDecidedData_Approval_Emergency = TypedDict("DeliberaticDecidedData_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[DeliberaticDecidedData_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-DeliberaticDecidedData_Approval_Rule = TypedDict("DeliberaticDecidedData_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-DeliberaticDecidedData_Approval = TypedDict("DeliberaticDecidedData_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[DeliberaticDecidedData_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[DeliberaticDecidedData_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[DeliberaticDecidedData_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-DeliberaticDecidedData_Asked = TypedDict("DeliberaticDecidedData_Asked", {
-    "domain": NotRequired[str],
-    "opener": str,
-    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
-    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
-    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
-    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
-    "title": str,
-})
-DeliberaticDecidedData_Certificate = TypedDict("DeliberaticDecidedData_Certificate", {
-    "epoch": int,
-    "generation": int,
-    "signers": int,
-    "tolerance": int,
-    "view": int,
-    "voters": int,
-})
-DeliberaticDecidedData_Confirmations = TypedDict("DeliberaticDecidedData_Confirmations", {
-    "accepts": int,
-    "declined": NotRequired[int],
-    "participants": int,
-    "rejects": int,
-})
-DeliberaticDecidedData_DissentsItem = TypedDict("DeliberaticDecidedData_DissentsItem", {
-    "agent": str,
-    "challenges": NotRequired[list[str]],
-    "expected_nano": int,
-    "position": NotRequired[str],
-    "rejected": NotRequired[bool],
-})
-DeliberaticDecidedData_Forecast = TypedDict("DeliberaticDecidedData_Forecast", {
-    "outcomes": int,
-    "overrules_head_count": bool,
-    "probability": float,
-})
-DeliberaticDecidedData_HeadCount = TypedDict("DeliberaticDecidedData_HeadCount", {
-    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
-    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
-    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
-    "weighted": str,  # The strongest position.
-    "winner": str,  # The position with the most holders.
-})
-DeliberaticDecidedData_StrengthsItem = TypedDict("DeliberaticDecidedData_StrengthsItem", {
-    "author": str,
-    "position": str,
-    "sigma_nano": int,
-})
-DeliberaticDecidedData_Turnout_DeclinedItem = TypedDict("DeliberaticDecidedData_Turnout_DeclinedItem", {
-    "agent": str,
-    "reason": str,
-})
-DeliberaticDecidedData_Turnout = TypedDict("DeliberaticDecidedData_Turnout", {
-    "confirmed": int,
-    "declined": list[DeliberaticDecidedData_Turnout_DeclinedItem] | None,
-    "participants": int,
-    "silent": list[str] | None,
-    "took_part": int,
-})
-DeliberaticDecidedData = TypedDict("DeliberaticDecidedData", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "approval": NotRequired[DeliberaticDecidedData_Approval],
-    "asked": NotRequired[DeliberaticDecidedData_Asked],
-    "author": NotRequired[str],
-    "certificate": DeliberaticDecidedData_Certificate | None,
-    "closed_by": str,
-    "confirmations": NotRequired[DeliberaticDecidedData_Confirmations],
-    "decided_ms": int,
-    "dissents": list[DeliberaticDecidedData_DissentsItem] | None,
-    "evidence_chain": NotRequired[str],
-    "evidence_root": NotRequired[str],
-    "forecast": NotRequired[DeliberaticDecidedData_Forecast],
-    "gap_nano": int | None,
-    "head_count": NotRequired[DeliberaticDecidedData_HeadCount],
-    "path": NotRequired[str],
-    "reason": NotRequired[str],
-    "reviewer": NotRequired[str],
-    "round": str,
-    "shut_out": NotRequired[list[str]],
-    "status": str,
-    "strengths": list[DeliberaticDecidedData_StrengthsItem] | None,
-    "tau_nano": int,
-    "turnout": NotRequired[DeliberaticDecidedData_Turnout],
-    "why": NotRequired[str],
     "winner": NotRequired[str],
 })
 DeliberaticDeclinedData = TypedDict("DeliberaticDeclinedData", {
@@ -10922,45 +4494,24 @@ DeliberaticEscalatedData = TypedDict("DeliberaticEscalatedData", {
     "round": str,
     "winner": str,
 })
-DeliberaticEvaluatedData_Outcome = TypedDict("DeliberaticEvaluatedData_Outcome", {
-    "clear": bool,
-    "gap_nano": int | None,
-    "outcome_hash": str,
-    "tau_nano": int,
-    "winner": str,
-})
 DeliberaticEvaluatedData = TypedDict("DeliberaticEvaluatedData", {
     "closed_by": str,
     "deadline_ms": NotRequired[int],
-    "outcome": DeliberaticEvaluatedData_Outcome | None,
+    "outcome": DeliberaticCheckedData_Outcome | None,
     "path": NotRequired[str],
     "round": str,
     "why": str,
-})
-DeliberaticEvidenceAddedData_Outcome = TypedDict("DeliberaticEvidenceAddedData_Outcome", {
-    "clear": bool,
-    "gap_nano": int | None,
-    "outcome_hash": str,
-    "tau_nano": int,
-    "winner": str,
 })
 DeliberaticEvidenceAddedData = TypedDict("DeliberaticEvidenceAddedData", {
     "agent": str,
     "argument": str,
     "items": int,
-    "outcome": NotRequired[DeliberaticEvidenceAddedData_Outcome],
+    "outcome": NotRequired[DeliberaticCheckedData_Outcome],
     "round": str,
-})
-DeliberaticEvidenceClosedData_Outcome = TypedDict("DeliberaticEvidenceClosedData_Outcome", {
-    "clear": bool,
-    "gap_nano": int | None,
-    "outcome_hash": str,
-    "tau_nano": int,
-    "winner": str,
 })
 DeliberaticEvidenceClosedData = TypedDict("DeliberaticEvidenceClosedData", {
     "deadline_ms": int,
-    "outcome": DeliberaticEvidenceClosedData_Outcome | None,
+    "outcome": DeliberaticCheckedData_Outcome | None,
     "round": str,
     "stale": list[str] | None,
 })
@@ -10976,46 +4527,12 @@ DeliberaticFrozenData = TypedDict("DeliberaticFrozenData", {
     "round": str,
     "seq": int,
 })
-DeliberaticLearnedData_ResultsItem = TypedDict("DeliberaticLearnedData_ResultsItem", {
-    "position": str,  # The position's id.
-    "right": bool,
-})
-DeliberaticLearnedData_ToldItem = TypedDict("DeliberaticLearnedData_ToldItem", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "at_ms": int,
-    "by": str,
-    "reference": NotRequired[str],
-    "source": str,
-})
-DeliberaticLearnedData = TypedDict("DeliberaticLearnedData", {
-    "answer": NotRequired[Any],
-    "answers_for": NotRequired[list[str]],
-    "at_ms": int,
-    "by": str,
-    "calibrated": NotRequired[list[str]],
-    "open": NotRequired[list[str]],
-    "reference": NotRequired[str],
-    "refuted": NotRequired[list[str]],
-    "results": NotRequired[list[DeliberaticLearnedData_ResultsItem]],
-    "round": str,
-    "source": str,
-    "told": NotRequired[list[DeliberaticLearnedData_ToldItem]],
-    "vindicated": NotRequired[list[str]],
-})
-DeliberaticMeasuredData_Outcome = TypedDict("DeliberaticMeasuredData_Outcome", {
-    "clear": bool,
-    "gap_nano": int | None,
-    "outcome_hash": str,
-    "tau_nano": int,
-    "winner": str,
-})
 DeliberaticMeasuredData = TypedDict("DeliberaticMeasuredData", {
     "answer": NotRequired[Any],  # The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes.
     "answer_hash": NotRequired[str],
     "confidence": NotRequired[float],  # Width of the confidence interval: larger means weaker. 0 by default.
     "evaluator": str,
-    "outcome": NotRequired[DeliberaticMeasuredData_Outcome],
+    "outcome": NotRequired[DeliberaticCheckedData_Outcome],
     "round": str,  # The round's id.
     "source": NotRequired[str],  # URI of the report. At most 512 bytes.
     "text": NotRequired[str],  # What was measured, as free text. At most 4096 bytes.
@@ -11031,44 +4548,9 @@ DeliberaticOpenedData = TypedDict("DeliberaticOpenedData", {
     "title": str,
     "workspace": NotRequired[str],
 })
-DeliberaticPositionRejectedData_ViolationsItem_FactsItem = TypedDict("DeliberaticPositionRejectedData_ViolationsItem_FactsItem", {
-    "fault": NotRequired[str],
-    "name": str,
-    "value": NotRequired[Any],
-})
-DeliberaticPositionRejectedData_ViolationsItem = TypedDict("DeliberaticPositionRejectedData_ViolationsItem", {
-    "description": NotRequired[str],
-    "facts": list[DeliberaticPositionRejectedData_ViolationsItem_FactsItem] | None,
-    "id": str,
-    "reason": str,
-    "rule": str,
-})
-DeliberaticPositionRejectedData = TypedDict("DeliberaticPositionRejectedData", {
-    "action": str,
-    "answer_hash": str,
-    "at_ms": int,
-    "author": str,
-    "round": str,
-    "specialist": NotRequired[str],
-    "violations": list[DeliberaticPositionRejectedData_ViolationsItem] | None,
-})
-DeliberaticPositionedData = TypedDict("DeliberaticPositionedData", {
-    "agent": str,
-    "answer": NotRequired[Any],
-    "argument": str,
-    "round": str,
-    "target": NotRequired[str],
-})
-DeliberaticPreparedData_Outcome = TypedDict("DeliberaticPreparedData_Outcome", {
-    "clear": bool,
-    "gap_nano": int | None,
-    "outcome_hash": str,
-    "tau_nano": int,
-    "winner": str,
-})
 DeliberaticPreparedData = TypedDict("DeliberaticPreparedData", {
     "deadline_ms": int,
-    "outcome": DeliberaticPreparedData_Outcome | None,
+    "outcome": DeliberaticCheckedData_Outcome | None,
     "round": str,
     "survivors": list[str] | None,
     "why": str,
@@ -11086,29 +4568,6 @@ DeliberaticRatedData = TypedDict("DeliberaticRatedData", {
     "domain": NotRequired[str],
     "round": str,
 })
-DeliberaticRatifiedData_PrecedentsItem_Summary = TypedDict("DeliberaticRatifiedData_PrecedentsItem_Summary", {
-    "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
-    "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
-    "title": str,
-    "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
-    "vindicated_by": str,
-})
-DeliberaticRatifiedData_PrecedentsItem = TypedDict("DeliberaticRatifiedData_PrecedentsItem", {
-    "dissenter": str,
-    "round": str,
-    "summary": NotRequired[DeliberaticRatifiedData_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
-})
-DeliberaticRatifiedData = TypedDict("DeliberaticRatifiedData", {
-    "approvals": list[str] | None,  # Operators that have ratified the text.
-    "at_ms": int,
-    "hash": str,
-    "in_force": bool,  # False while more operators must ratify the same text.
-    "name": str,
-    "needed": int,
-    "precedents": NotRequired[list[DeliberaticRatifiedData_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
-    "version": int,
-    "vindicated_dissents": NotRequired[int],  # Dissents vindicated while the previous version was in force.
-})
 DeliberaticRelatedData = TypedDict("DeliberaticRelatedData", {
     "agent": str,
     "cross_reference": bool,
@@ -11123,13 +4582,6 @@ DeliberaticReviewedData = TypedDict("DeliberaticReviewedData", {
     "reviewer": str,
     "round": str,
     "winner": NotRequired[str],
-})
-DeliberaticSupportedData = TypedDict("DeliberaticSupportedData", {
-    "agent": str,
-    "answer": NotRequired[Any],
-    "argument": str,
-    "round": str,
-    "target": NotRequired[str],
 })
 DeliberaticVoteCastData = TypedDict("DeliberaticVoteCastData", {
     "hash": NotRequired[str],  # SHA-256 of the chosen text. Omit it to vote for none.
@@ -11153,58 +4605,6 @@ DeliberaticWithdrawnData = TypedDict("DeliberaticWithdrawnData", {
     "argument": str,
     "round": str,
 })
-GateAllowedData_NarrowerItem_ScopesItem = TypedDict("GateAllowedData_NarrowerItem_ScopesItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateAllowedData_NarrowerItem = TypedDict("GateAllowedData_NarrowerItem", {
-    "kind": Literal['similar', 'exact'],  # similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths.
-    "scopes": list[GateAllowedData_NarrowerItem_ScopesItem] | None,
-})
-GateAllowedData_PartsItem = TypedDict("GateAllowedData_PartsItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateAllowedData_Rule = TypedDict("GateAllowedData_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-GateAllowedData_ScopesItem = TypedDict("GateAllowedData_ScopesItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
-GateAllowedData_Terms = TypedDict("GateAllowedData_Terms", {
-    "domain": NotRequired[str],
-    "quorum": NotRequired[int],
-    "sha256": str,
-    "start_within_ms": NotRequired[int],  # A covered request must start within this time of the use.
-})
-GateAllowedData = TypedDict("GateAllowedData", {
-    "approved_by": NotRequired[list[str]],  # Absent in an offer.
-    "expires_ms": int,
-    "gate": str,  # The requester, who alone can use it.
-    "narrower": NotRequired[list[GateAllowedData_NarrowerItem]],  # Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first.
-    "owner": NotRequired[str],  # The requester's owner. Only once it is given, from state-machine version 4.
-    "parts": NotRequired[list[GateAllowedData_PartsItem]],  # What the call does. Only in an offer, from state-machine version 4.
-    "project": NotRequired[str],  # Where it was offered, as the requester says. It applies in any project. From state-machine version 4.
-    "rule": NotRequired[GateAllowedData_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
-    "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
-    "scopes": list[GateAllowedData_ScopesItem] | None,
-    "server": str,
-    "subject": str,  # The decision that gives it.
-    "terms": GateAllowedData_Terms,  # Who decides. It applies only under rules with the same terms.
-    "tool": str,
-    "uses": int,
-    "withheld": NotRequired[bool],  # The call is classified, and you only manage its requester. The scopes are left out.
-})
 GateChangedData = TypedDict("GateChangedData", {
     "call_sha256": str,
     "lapsed": NotRequired[Literal['approval_lapsed', 'approval_revoked']],
@@ -11226,12 +4626,6 @@ GateConcludedData = TypedDict("GateConcludedData", {
     "title": str,
     "tool_call": NotRequired[bool],
 })
-GateConsumedData = TypedDict("GateConsumedData", {
-    "attempt": str,  # The only attempt that may consume the decision.
-    "expires_ms": int,  # Until when a retry can take over.
-    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
-    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
-})
 GateEndedData = TypedDict("GateEndedData", {
     "by": str,
     "domain": NotRequired[str],
@@ -11242,37 +4636,15 @@ GateEndedData = TypedDict("GateEndedData", {
     "run": NotRequired[str],
     "title": NotRequired[str],  # What it covered.
 })
-GateLoggedData_Gap = TypedDict("GateLoggedData_Gap", {
-    "cause": Literal['skipped', 'chain', 'source'],  # skipped: row numbers are left out. chain: previous is not the last batch's hash. source: the agent has begun another audit file.
-    "missing": NotRequired[int],  # How many rows are left out.
-})
-GateLoggedData_Policy = TypedDict("GateLoggedData_Policy", {
-    "domain": NotRequired[str],  # Of the record that holds it; absent for a file.
-    "sha256": str,
-    "version": NotRequired[int],
-})
-GateLoggedData_RowsItem = TypedDict("GateLoggedData_RowsItem", {
-    "agent": NotRequired[str],  # The coding agent, such as claude-code.
-    "arguments": NotRequired[Any],  # Only if the policy asks for them; at most 4 KiB.
-    "call": str,
-    "program": NotRequired[str],  # The programs of a shell line, without their operands.
-    "project": NotRequired[str],
-    "result": Literal['allowed', 'deferred', 'denied', 'approved', 'standing', 'rejected', 'timed-out', 'failed'],
-    "rule": NotRequired[str],
-    "run": NotRequired[str],
-    "server": str,
-    "subject": NotRequired[str],  # The decision or standing approval that the agent names. Only that one's own item proves it.
-    "time_ms": int,  # By the agent's clock.
-    "tool": str,
-})
+GateRevokedData: TypeAlias = GateEndedData
 GateLoggedData = TypedDict("GateLoggedData", {
     "actor": str,  # Who signed the batch.
     "first": int,  # The number of the first row in that source, from 1.
-    "gap": NotRequired[GateLoggedData_Gap],
+    "gap": NotRequired[GateLogResult_Gap],
     "owner": NotRequired[str],  # Its owner at that time.
-    "policy": GateLoggedData_Policy,
+    "policy": GateLogParams_Policy,
     "previous": NotRequired[str],  # SHA-256 of the canonical JSON of the source's previous batch.
-    "rows": list[GateLoggedData_RowsItem] | None,
+    "rows": list[GateLogParams_RowsItem] | None,
     "source": str,  # A random id of one audit file.
 })
 GateRedeemedData = TypedDict("GateRedeemedData", {
@@ -11280,109 +4652,9 @@ GateRedeemedData = TypedDict("GateRedeemedData", {
     "ended": NotRequired[bool],  # A retraction has ended the approval, and not only taken one yes from it.
     "sha256": NotRequired[str],  # The push that the server has taken.
 })
-GateReleasedData = TypedDict("GateReleasedData", {
-    "attempt": str,  # The only attempt that may consume the decision.
-    "expires_ms": int,  # Until when a retry can take over.
-    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
-    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
-})
-GateReportedData = TypedDict("GateReportedData", {
-    "gate": str,  # Who proposed the call.
-    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],
-})
-GateResumedData = TypedDict("GateResumedData", {
-    "attempt": str,  # The only attempt that may consume the decision.
-    "expires_ms": int,  # Until when a retry can take over.
-    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
-    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
-})
-GateRetractedData = TypedDict("GateRetractedData", {
-    "by": str,
-    "ended": NotRequired[bool],  # A retraction has ended the approval, and not only taken one yes from it.
-    "sha256": NotRequired[str],  # The push that the server has taken.
-})
-GateRevokedData = TypedDict("GateRevokedData", {
-    "by": str,
-    "domain": NotRequired[str],
-    "gate": str,
-    "owner": NotRequired[str],
-    "project": NotRequired[str],
-    "reason": NotRequired[str],
-    "run": NotRequired[str],
-    "title": NotRequired[str],  # What it covered.
-})
-GateUsedData_Approval_ApproversItem_Passkey_Jwk = TypedDict("GateUsedData_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-GateUsedData_Approval_ApproversItem_Passkey = TypedDict("GateUsedData_Approval_ApproversItem_Passkey", {
-    "jwk": GateUsedData_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-GateUsedData_Approval_ApproversItem = TypedDict("GateUsedData_Approval_ApproversItem", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[GateUsedData_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-GateUsedData_Approval_Emergency_Passkey_Jwk = TypedDict("GateUsedData_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256', 'Ed25519', ''],
-    "e": NotRequired[str],
-    "kty": Literal['EC', 'OKP', 'RSA'],
-    "n": NotRequired[str],
-    "x": str,
-    "y": str,
-})
-GateUsedData_Approval_Emergency_Passkey = TypedDict("GateUsedData_Approval_Emergency_Passkey", {
-    "jwk": GateUsedData_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
-    "origins": list[str] | None,  # The web origins of the pages that may use it.
-    "rp_id": str,  # The relying party ID, a DNS name.
-})
-GateUsedData_Approval_Emergency = TypedDict("GateUsedData_Approval_Emergency", {
-    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
-    "id": str,
-    "installed_by": NotRequired[str],  # The operator that installed the origin.
-    "kid": str,  # The key that signed the answer.
-    "operator": str,
-    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
-    "passkey": NotRequired[GateUsedData_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
-})
-GateUsedData_Approval_Rule = TypedDict("GateUsedData_Approval_Rule", {
-    "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
-    "sha256": str,  # SHA-256 of the canonical JSON of the record.
-    "version": int,  # Counts the record's changes, from 1.
-})
-GateUsedData_Approval = TypedDict("GateUsedData_Approval", {
-    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
-    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
-    "approvers": NotRequired[list[GateUsedData_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
-    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
-    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
-    "emergency": NotRequired[GateUsedData_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
-    "needed": int,  # Fewest approvers with which the decision's rule approves.
-    "requester": str,
-    "rule": NotRequired[GateUsedData_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
-    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
-})
-GateUsedData_PartsItem = TypedDict("GateUsedData_PartsItem", {
-    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
-    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
-    "prefix": NotRequired[bool],  # Any further words may follow.
-    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
-})
+GateRetractedData: TypeAlias = GateRedeemedData
 GateUsedData = TypedDict("GateUsedData", {
-    "approval": GateUsedData_Approval | None,
+    "approval": AcpListItem_Approval | None,
     "call": NotRequired[Any],
     "domain": NotRequired[str],
     "instead_of": NotRequired[str],
@@ -11491,3 +4763,7 @@ _AnswerFields = TypedDict("_AnswerFields", {
     "hash": NotRequired[Any],
     "version": NotRequired[Any],
 })
+DeliberaticExportResult: TypeAlias = Any
+NodeGuiltResult: TypeAlias = list[NodeGuiltResult_Item] | None
+NodePeersResult: TypeAlias = list[NodePeersResult_Item] | None
+RpcDiscoverResult: TypeAlias = Any

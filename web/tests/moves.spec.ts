@@ -2,7 +2,7 @@
 import type { Page } from "@playwright/test";
 import { inspect } from "./accessibility.js";
 import { allDone, argue, clearRound, evidence, open, phase, propose, submit, terms, toolCall } from "./decisions.js";
-import { button, expect, phone, standing, test } from "./fixtures.js";
+import { button, expect, forge, phone, standing, test } from "./fixtures.js";
 
 /** A label may be followed by its shortcut key. */
 const offered = (page: Page, ...labels: string[]) =>
@@ -109,4 +109,12 @@ test("a reviewer sees what a weight is made of and passes the review on, and an 
   await page.getByLabel("Reason", { exact: true }).fill("the deal is off");
   await press(page, "Stop for everybody");
   await expect(standing(page)).toHaveText("The work on this document was stopped.");
+});
+
+test("a request of a machine that has no query for the moves offers its own action", async ({ signIn }) => {
+  const page = await signIn("kim");
+  const knock = { kind: "coalition.respond", subject: "picnic", title: "Somebody knocks", context: { knock: "1" } };
+  await forge(page, "agent.inbox", (inbox: object) => Object.assign(inbox, { asks: [knock] }));
+  await page.reload();
+  await offered(page, "Admit", "Decline");
 });

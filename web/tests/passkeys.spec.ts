@@ -5,7 +5,7 @@ import { inspect } from "./accessibility.js";
 import { addPasskey, afterNextAssertion, authenticator, limitTo } from "./authenticator.js";
 import type { Cluster } from "./cluster.js";
 import { toolCall } from "./decisions.js";
-import { button, expect, forge, phone, standing, test, verified } from "./fixtures.js";
+import { button, expect, phone, standing, test, verified } from "./fixtures.js";
 
 const call = toolCall("deploy", { to: "production" }, "ci");
 

@@ -11,7 +11,7 @@ import { formatToken } from "../src/identity/link.js";
 import { inspect } from "./accessibility.js";
 import { addPasskey, authenticator } from "./authenticator.js";
 import { freePort, program } from "./cluster.js";
-import { button, expect, forge, phone, test } from "./fixtures.js";
+import { button, expect, phone, test } from "./fixtures.js";
 
 /** A laptop on which `hook install` has made a local node, whose keys are only in the browser that opens `link`. */
 interface Laptop {
@@ -155,7 +155,7 @@ test("a recovery code works after a restore, and one that was replaced does not"
 
 test("a second device ends the reminder", async ({ cluster, page, browser }) => {
   await signInWith(page, await cluster.cli("console", "--person", "kim"));
-  await page.goto("/#/devices");
+  await page.goto(`${cluster.url}/#/devices`);
   await button(page, "Add a device").click();
   const link = await page.getByRole("textbox", { name: "Sign-in link" }).inputValue();
   await page.getByRole("link", { name: "Inbox" }).click();

@@ -1,7 +1,7 @@
-import type { Explanation, RoundView } from "../src/decisions/wire.js";
+import type { RoundView } from "../src/decisions/wire.js";
 import { inspect } from "./accessibility.js";
 import { agents, allDone, argue, evidence, open, phase } from "./decisions.js";
-import { expect, forge, phone, test, verified } from "./fixtures.js";
+import { expect, phone, test, verified } from "./fixtures.js";
 
 test("a close verdict says what decided it, as the command line does", async ({ cluster, signIn }) => {
   const round = await open(cluster, "Which <b>database</b>?", [...agents, "lee"]);

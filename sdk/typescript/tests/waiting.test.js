@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { Cluster } from "deliberd/testing";
 import { watcherOf } from "../dist/watch.js";
 import { restored } from "./restored.js";
-import { all, allow, both, first, proxy, start, until, via, vote, yes } from "./support.js";
+import { all, both, first, proxy, start, until, via, vote } from "./support.js";
 
 let cluster;
 before(async () => (cluster = await Cluster.start()));

@@ -1,7 +1,6 @@
 // People, grants and rules in plain sentences.
 import { html, nothing } from "lit";
 import { count, names } from "../ui/format.js";
-import { notice } from "../ui/layout.js";
 import { plain, text } from "../ui/text.js";
 import { everybody } from "./differences.js";
 import type { Directory, Domain, Grant } from "./directory.js";

@@ -1,0 +1,1 @@
+import{a,b}from"./chunk-2DF2WD4Y.js";import"./chunk-W3KDYZ7Y.js";import"./chunk-ZRNR74YA.js";import"./chunk-WQ4DUN4Q.js";import"./chunk-WFXAVLOW.js";import"./chunk-CYFEY7HV.js";import"./chunk-QIAHEMHE.js";import"./chunk-7LTOMD5K.js";import"./chunk-GAYNIJRV.js";import"./chunk-RJL5H7DZ.js";import"./chunk-RXPSTJXB.js";export{b as Passkeys,a as passkeysPage};

@@ -1,1 +1,0 @@
-import{a as m}from"./chunk-UD5XGKQW.js";import{a as c}from"./chunk-7LTOMD5K.js";import{W as e,X as i,ba as n}from"./chunk-55OROJ7J.js";function y(r,a){let o=new c(r,()=>{let t=e();return t?n(a(t)):Promise.reject(i())});return new m(r,o.reload,t=>t.type.startsWith("registry.")&&t.subject===e()?.id,6e4),o}export{y as a};

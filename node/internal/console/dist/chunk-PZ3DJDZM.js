@@ -1,1 +1,0 @@
-import{a,b}from"./chunk-2SMGGLWP.js";import"./chunk-BYQGCWTE.js";import"./chunk-BQBJGFFV.js";import"./chunk-UD5XGKQW.js";import"./chunk-RSI2XZQF.js";import"./chunk-6PUZSITO.js";import"./chunk-6LXMQFX4.js";import"./chunk-7LTOMD5K.js";import"./chunk-55OROJ7J.js";import"./chunk-RJL5H7DZ.js";import"./chunk-RXPSTJXB.js";export{b as Recovery,a as recoveryPage};

@@ -1,0 +1,1 @@
+import{a,b}from"./chunk-NLQIOJVF.js";import"./chunk-DUU6Q4CP.js";import"./chunk-W3KDYZ7Y.js";import"./chunk-WQ4DUN4Q.js";import"./chunk-WFXAVLOW.js";import"./chunk-CYFEY7HV.js";import"./chunk-QIAHEMHE.js";import"./chunk-7LTOMD5K.js";import"./chunk-GAYNIJRV.js";import"./chunk-RJL5H7DZ.js";import"./chunk-RXPSTJXB.js";export{b as Recovery,a as recoveryPage};

@@ -1,0 +1,1 @@
+import{a as m}from"./chunk-WQ4DUN4Q.js";import{a as c}from"./chunk-7LTOMD5K.js";import{$ as n,U as e,V as i}from"./chunk-GAYNIJRV.js";function y(r,a){let o=new c(r,()=>{let t=e();return t?n(a(t)):Promise.reject(i())});return new m(r,o.reload,t=>t.type.startsWith("registry.")&&t.subject===e()?.id,6e4),o}export{y as a};

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// commandTables lists all commands but the deprecated ones, one table for each group.
+// commandTables lists all commands but the hidden ones, one table for each group.
 func commandTables(root *cobra.Command) string {
 	var tables []string
 	for _, group := range append(root.Groups(), &cobra.Group{Title: "Other"}) {

@@ -16,7 +16,6 @@ import (
 // method is an entry of the response to rpc.discover.
 type method struct {
 	Name, Summary string
-	Deprecated    bool
 	Auth          string   `json:"x-auth"`
 	By            []string `json:"x-by"`
 	Params        []parameter
@@ -80,9 +79,6 @@ func methodTables(methods []method, commands map[string]string) string {
 	var out strings.Builder
 	last := ""
 	for _, m := range methods {
-		if m.Deprecated {
-			continue
-		}
 		if prefix, _, _ := strings.Cut(m.Name, "."); prefix != last {
 			fmt.Fprintf(&out, "\n## %s\n\n%s", prefix, markdownHead("method", "type", "command", "summary"))
 			last = prefix

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/align"
@@ -72,6 +73,7 @@ func sendTail(from, x *node, l wire.Link) {
 }
 
 func TestASourceWhoseEntriesCannotBeAppliedIsAskedLast(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 4, patient, withBugs)
 	head := d.attest("one", d.nodes...)
 	liar, x := d.nodes[1], d.add()
@@ -94,6 +96,7 @@ func TestASourceWhoseEntriesCannotBeAppliedIsAskedLast(t *testing.T) {
 }
 
 func TestANodeHaltsIfMoreThanFVotersSendWhatItCannotApply(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 4, patient)
 	d.attest("one", d.nodes...)
 	x := d.add()
@@ -108,6 +111,7 @@ func TestANodeHaltsIfMoreThanFVotersSendWhatItCannotApply(t *testing.T) {
 }
 
 func TestABaseIsFetchedElsewhereIfAHoldersEntriesCannotBeApplied(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 4, patient, withBugs)
 	before := d.attest("one", d.nodes...)
 	x, liar, holder := d.nodes[0], d.nodes[1], d.nodes[2]
@@ -132,6 +136,7 @@ func TestABaseIsFetchedElsewhereIfAHoldersEntriesCannotBeApplied(t *testing.T) {
 }
 
 func TestALeadersEntryThatCannotBeAppliedEndsOnlyItsGroup(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 4, patient, withBugs)
 	base := d.attest("one", d.nodes...)
 	d.leader().path.running().r.Apply(encodeEntry(0, 0, d.nodes[0].path.cfg.Clock(), [][]byte{[]byte("Apply errs")}), 0)
@@ -146,6 +151,7 @@ func TestALeadersEntryThatCannotBeAppliedEndsOnlyItsGroup(t *testing.T) {
 }
 
 func TestWithoutResetsAnEntryThatCannotBeAppliedHaltsTheNode(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 1, quick, withBugs)
 	x := d.leader()
 	x.path.running().r.Apply(entryOf("Apply panics"), 0)

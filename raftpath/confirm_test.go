@@ -10,12 +10,14 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/transport"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 func TestReadsTakeFewStreamsToAFollowerThatDoesNotAnswer(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 3, quick)
 	c.underOneLeader(func(l *node, _ uint64) error {
 		slow := c.followers()[0].path.running().t

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
@@ -117,6 +118,7 @@ func (p *Path) fetchFrom(ctx context.Context, peer string, stop func(Progress) b
 func untilLevel(p Progress) bool { return p.Done }
 
 func TestAStateWithoutEndIsTakenOnlyUpToItsSignedSize(t *testing.T) {
+	testmode.E2E(t)
 	c, x, o := downloading(t)
 	const signed = 1 << 20
 	header := func(size int64, proof string) []byte {
@@ -154,6 +156,7 @@ func TestAStateWithoutEndIsTakenOnlyUpToItsSignedSize(t *testing.T) {
 }
 
 func TestAStateWithAnotherHashIsNotParsed(t *testing.T) {
+	testmode.E2E(t)
 	c, x, o := downloading(t)
 	o.sum[0]++
 	if err := x.path.fetchFrom(t.Context(), c.sending(o.frames(), silence), untilLevel); code(err) != store.CodeBadStream || x.entries() != 1 {
@@ -162,6 +165,7 @@ func TestAStateWithAnotherHashIsNotParsed(t *testing.T) {
 }
 
 func TestANodeAppliesAndWritesDuringADownloadAndEndsOneThatIsOvertaken(t *testing.T) {
+	testmode.E2E(t)
 	c, x, o := downloading(t)
 	begun, resume, ended := make(chan struct{}, 1), make(chan struct{}), make(chan error, 1)
 	x.path.fetcher.OnProgress = func(Progress) { begun <- struct{}{} }
@@ -186,6 +190,7 @@ func TestANodeAppliesAndWritesDuringADownloadAndEndsOneThatIsOvertaken(t *testin
 
 // A voter without a leader asks a member whose state never ends, and then a leader is elected.
 func TestAVoterEndsItsDownloadAndTakesWritesWhenALeaderIsBack(t *testing.T) {
+	testmode.E2E(t)
 	var fetched atomic.Int64
 	c := newClusterWith(t, 3, quick, func(x *node, cfg *Config) {
 		cfg.OnProgress = func(p Progress) { fetched.Store(max(fetched.Load(), p.Bytes)) }
@@ -214,6 +219,7 @@ func TestAVoterEndsItsDownloadAndTakesWritesWhenALeaderIsBack(t *testing.T) {
 }
 
 func TestAStateWithoutASignedSizeIsTheLastResort(t *testing.T) {
+	testmode.E2E(t)
 	c, x, o := downloading(t)
 	var from []string
 	x.path.fetcher.OnProgress = func(p Progress) { from = append(from, p.From) }
@@ -227,6 +233,7 @@ func TestAStateWithoutASignedSizeIsTheLastResort(t *testing.T) {
 }
 
 func TestAPeerOfTheLastReleaseIsAskedInItsVersionAndTheSmallestOfferComesFirst(t *testing.T) {
+	testmode.E2E(t)
 	c, x, o := downloading(t)
 	var from []string
 	x.path.fetcher.OnProgress = func(p Progress) { from = append(from, p.From) }
@@ -249,6 +256,7 @@ func TestAPeerOfTheLastReleaseIsAskedInItsVersionAndTheSmallestOfferComesFirst(t
 }
 
 func TestOnlyMoreThanFVotersRaiseTheCapOfAStateWithoutASignedSize(t *testing.T) {
+	testmode.E2E(t)
 	_, x, _ := downloading(t)
 	x.path.setGroup(Group{Voters: []string{"a", "b", "c", "d"}})
 	const large = 1 << 35
@@ -263,6 +271,7 @@ func TestOnlyMoreThanFVotersRaiseTheCapOfAStateWithoutASignedSize(t *testing.T) 
 }
 
 func TestAFrameOfTooManyEntriesIsNotApplied(t *testing.T) {
+	testmode.E2E(t)
 	c, x, _ := downloading(t)
 	frame := wire.EntriesFrame{Entries: slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, wire.SyncBatch+1),
 		Seq: wire.SyncBatch + 2}
@@ -273,6 +282,7 @@ func TestAFrameOfTooManyEntriesIsNotApplied(t *testing.T) {
 }
 
 func TestATailWithoutEndIsTakenOnlyUpToItsAllowance(t *testing.T) {
+	testmode.E2E(t)
 	c, x, _ := downloading(t)
 	liar := c.add()
 	var asked atomic.Int64
@@ -287,6 +297,7 @@ func TestATailWithoutEndIsTakenOnlyUpToItsAllowance(t *testing.T) {
 }
 
 func TestAPeersThirdSyncStreamEndsItsFirst(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 1, quick)
 	l, x := c.leader(), c.add()
 	l.submit("one")
@@ -303,6 +314,7 @@ func TestAPeersThirdSyncStreamEndsItsFirst(t *testing.T) {
 }
 
 func TestAPeerHasOneRequestForATailServedAtATime(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 4, patient)
 	head, holder := d.order("one", d.nodes...), d.nodes[0]
 	if err := holder.path.tails.Enter(d.nodes[1].id, maxPeerTails); err != nil {

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/dumps"
@@ -128,6 +129,7 @@ func (c *cluster) prune(t *testing.T, nodes ...*node) {
 // A node deletes old copies when it has written a new one, and only those before a copy that is signed
 // by then. So the test lets all nodes sign each copy before it causes the next.
 func TestOldCopiesOfTheStateGoAlsoWhileTheLogIsWhole(t *testing.T) {
+	testmode.E2E(t)
 	const every, last = 4, 16
 	c := newClusterWith(t, 3, quick, func(x *node, _ *Config) { x.ledger.dumps = every })
 	for seq := uint64(every); seq <= last; seq += every {
@@ -172,6 +174,7 @@ func (x *node) first(t *testing.T) uint64 {
 }
 
 func TestNewcomersInstallASignedCopyOfTheState(t *testing.T) {
+	testmode.E2E(t)
 	c := notarized(t, 3)
 	c.write(3, "few")
 	early := c.add() // the log is whole: entries alone
@@ -193,6 +196,7 @@ func TestNewcomersInstallASignedCopyOfTheState(t *testing.T) {
 }
 
 func TestAStateThatNobodySignedIsNotInstalled(t *testing.T) {
+	testmode.E2E(t)
 	c := notarized(t, 3)
 	c.write(70, "entry")
 	c.prune(t, c.nodes...)
@@ -280,6 +284,7 @@ func doctored(t *testing.T, stream []byte) []byte {
 }
 
 func TestEntriesOfALogThatNobodySignedAreNotApplied(t *testing.T) {
+	testmode.E2E(t)
 	c := notarized(t, 3)
 	c.write(3, "entry")
 	c.same(c.nodes...)
@@ -305,6 +310,7 @@ func TestEntriesOfALogThatNobodySignedAreNotApplied(t *testing.T) {
 
 // The head that comes with entries is signed, but is that of an earlier entry, or none.
 func TestEntriesBehindTheSignedHeadAreNotApplied(t *testing.T) {
+	testmode.E2E(t)
 	c := notarized(t, 3)
 	c.write(3, "entry")
 	c.same(c.nodes...)
@@ -355,6 +361,7 @@ func TestEntriesBehindTheSignedHeadAreNotApplied(t *testing.T) {
 }
 
 func TestNothingWaitsForADump(t *testing.T) {
+	testmode.E2E(t)
 	c := notarized(t, 3)
 	for _, x := range c.nodes {
 		resume := x.path.dumps.Stall()

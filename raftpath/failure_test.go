@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
 )
@@ -162,6 +163,7 @@ func TestAMinorityNeitherAcknowledgesNorAnswersReads(t *testing.T) {
 }
 
 func TestAReadSeesEveryWriteAcknowledgedBeforeIt(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 4, quick)
 	c.leader()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -254,6 +256,7 @@ func TestStampsNeverGoBackUnderAWrongClock(t *testing.T) {
 }
 
 func TestALeaderWithAHungDiskLosesItsPlace(t *testing.T) {
+	testmode.E2E(t)
 	timing := quick
 	timing.DiskStall = 300 * time.Millisecond
 	c := newCluster(t, 4, timing)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -31,6 +32,7 @@ func newFixed(t *testing.T, n int, timing Timing, tune ...func(*Config)) *driven
 
 // Under patient timings no lease ends, so only a message could change the term.
 func TestAFollowerCannotChangeTheTermOfAFixedLeader(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, patient)
 	d.order("before", d.nodes...)
 	term := d.nodes[0].path.Status().Term
@@ -61,6 +63,7 @@ func TestAFollowerCannotChangeTheTermOfAFixedLeader(t *testing.T) {
 }
 
 func TestFollowersWaitForTheirFixedLeaderWhichLeadsAgainAfterARestart(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, quick)
 	d.order("before", d.nodes...)
 	leader, follower := d.nodes[0], d.nodes[1]
@@ -83,6 +86,7 @@ func TestFollowersWaitForTheirFixedLeaderWhichLeadsAgainAfterARestart(t *testing
 }
 
 func TestAFixedLeaderLeadsAgainAfterItHasLostItsMajority(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, quick)
 	leader := d.nodes[0]
 	for _, x := range d.nodes[1:] {
@@ -97,6 +101,7 @@ func TestAFixedLeaderLeadsAgainAfterItHasLostItsMajority(t *testing.T) {
 }
 
 func TestAFollowerReplacesNoEntryOfAFixedLeader(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, patient)
 	d.order("before", d.nodes...)
 	leader, to := d.nodes[0], d.nodes[1]
@@ -118,6 +123,7 @@ func TestAFollowerReplacesNoEntryOfAFixedLeader(t *testing.T) {
 }
 
 func TestAFixedLeaderCannotRepeatATimeThatIsAhead(t *testing.T) {
+	testmode.E2E(t)
 	var ahead atomic.Int64
 	d := newFixed(t, 4, patient, func(cfg *Config) {
 		cfg.RawStamps, cfg.Clock = true, func() machine.Stamp { return machine.Stamp(time.Now().UnixMilli() + ahead.Load()) }
@@ -142,6 +148,7 @@ func TestAFixedLeaderCannotRepeatATimeThatIsAhead(t *testing.T) {
 }
 
 func TestALeaderResignsOnlyOnceAllItsEntriesAreFinal(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, patient)
 	head, leader := d.order("ordered", d.nodes...), d.nodes[0]
 	done := make(chan error, 1)
@@ -163,6 +170,7 @@ func TestALeaderResignsOnlyOnceAllItsEntriesAreFinal(t *testing.T) {
 }
 
 func TestALeaderThatNobodyCanReplaceKeepsLeading(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, patient)
 	d.nodes[3].kill()
 	leader := d.nodes[0]
@@ -174,6 +182,7 @@ func TestALeaderThatNobodyCanReplaceKeepsLeading(t *testing.T) {
 }
 
 func TestALeaderThatStaysResignsAlthoughAFollowerIsDown(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, patient)
 	head, leader := d.attest("before", d.nodes...), d.nodes[0]
 	d.nodes[3].kill()
@@ -188,6 +197,7 @@ func TestALeaderThatStaysResignsAlthoughAFollowerIsDown(t *testing.T) {
 }
 
 func TestVotersThatAllowElectionsOrderWithoutTheirFixedLeader(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 5, quick)
 	d.nodes[0].kill()
 	d.nodes[1].kill()
@@ -201,6 +211,7 @@ func TestVotersThatAllowElectionsOrderWithoutTheirFixedLeader(t *testing.T) {
 }
 
 func TestAResetSubmitsAllEntriesAgainThatAFollowerHasNotApplied(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, patient)
 	d.order("before", d.nodes...)
 	leader, to := d.nodes[0], d.nodes[1]
@@ -219,6 +230,7 @@ func TestAResetSubmitsAllEntriesAgainThatAFollowerHasNotApplied(t *testing.T) {
 }
 
 func TestAFollowerOfAFixedLeaderAsksForNoVote(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, patient)
 	var reply raft.RequestPreVoteResponse
 	err := d.nodes[1].path.running().t.RequestPreVote(raft.ServerID(d.nodes[2].id), "", &raft.RequestPreVoteRequest{Term: 9}, &reply)
@@ -228,6 +240,7 @@ func TestAFollowerOfAFixedLeaderAsksForNoVote(t *testing.T) {
 }
 
 func TestALeaderIsHeardWhileItsMessageWaitsForThisNode(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, quick)
 	d.order("before", d.nodes...)
 	x := d.nodes[1].path.running()
@@ -244,6 +257,7 @@ func TestALeaderIsHeardWhileItsMessageWaitsForThisNode(t *testing.T) {
 }
 
 func TestAGroupThatIsResumedWithoutSignaturesLosesItsFixedLeader(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, quick)
 	x := d.nodes[1]
 	for _, g := range []Group{d.group(1, 1, wire.LogHead{}), d.fixedGroup()} {

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
@@ -25,6 +26,7 @@ import (
 )
 
 func TestOnlyFinalEntriesReachTheDiskAndARestartReplaysTheRest(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 3, quick)
 	final := d.attest("final", d.nodes...)
 	signed := d.order("signed", d.nodes...)
@@ -336,6 +338,7 @@ func TestAnObserverGetsOnlyWhatIsAttested(t *testing.T) {
 }
 
 func TestALeaderRefusesActionsWhileTheOverlayIsFull(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 1, quick)
 	x := d.leader()
 	// Raft syncs once for all entries that wait, so a single caller would cost a sync each.

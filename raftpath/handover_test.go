@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/transport"
@@ -17,6 +18,7 @@ import (
 )
 
 func TestALeaderHandsOver(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 4, quick)
 	for alone, tries := 0, 0; alone < 5; tries++ { // a busy machine has elections of its own
 		if tries == 20 {
@@ -48,6 +50,7 @@ func TestALeaderHandsOver(t *testing.T) {
 }
 
 func TestAFailedHandoverLeavesTheLeader(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 3, quick)
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -102,17 +105,20 @@ func defeatedHeir(t *testing.T, timing Timing) (x *run, grants func() bool) {
 }
 
 func TestAnHeirThatLostItsElectionVotesAfterTheWinnerHasFailed(t *testing.T) {
+	testmode.E2E(t)
 	_, grants := defeatedHeir(t, quick)
 	eventually(t, "the heir's vote", grants)
 }
 
 func TestAnHeirThatLostItsElectionKeepsAWinnerThatItHears(t *testing.T) {
+	testmode.E2E(t)
 	if x, grants := defeatedHeir(t, patient); grants() || x.leader() == "" {
 		t.Error("a request for a vote has turned the heir from its leader")
 	}
 }
 
 func TestARequestForAVoteMakesNoFollowerStand(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, quick)
 	d.followedLeader()
 	d.nodes[0].kill()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
@@ -96,6 +97,7 @@ func (c *cluster) goesOn(attack func(to *node)) {
 // TestOneVoterCannotEndOrdering plays what one of four voters did to a cluster
 // that took raft's messages at their word.
 func TestOneVoterCannotEndOrdering(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	term := func(x *node) uint64 { return x.path.Status().Term }
 	for name, attack := range map[string]func(evil, to *node){
@@ -143,6 +145,7 @@ func TestOneVoterCannotEndOrdering(t *testing.T) {
 }
 
 func TestAnswersWithHigherTermsDoNotUnseatTheLeader(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 4, quick)
 	c.leader().submit("before")
 	for name, higher := range map[string]func(term uint64) uint64{
@@ -179,6 +182,7 @@ func TestAnswersWithHigherTermsDoNotUnseatTheLeader(t *testing.T) {
 }
 
 func TestAnEntryFromTheFutureIsNotTaken(t *testing.T) {
+	testmode.E2E(t)
 	clocks := make([]atomic.Int64, 4)
 	c := newClusterWith(t, 4, quick, func(x *node, cfg *Config) {
 		cfg.Clock = func() machine.Stamp { return machine.Stamp(time.Now().UnixMilli() + clocks[x.i].Load()) }
@@ -207,6 +211,7 @@ func TestAnEntryFromTheFutureIsNotTaken(t *testing.T) {
 }
 
 func TestTheLeaderOrdersOnlyWhatItAdmits(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 3, quick)
 	first, at := c.leader().submit("known")
 	c.same(c.nodes...)
@@ -248,6 +253,7 @@ func TestTheLeaderOrdersOnlyWhatItAdmits(t *testing.T) {
 
 // A node that has not heard of the leader yet grants every such request, and its term then outruns the leader's.
 func TestACandidateThatNeverLeadsDoesNotKeepTheOthersFromElecting(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 4, quick)
 	c.leader().submit("before")
 	evil := c.capture(nil)

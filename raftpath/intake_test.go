@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
@@ -31,6 +32,7 @@ func (p *Path) owe(who debtor, allowance, left int) {
 }
 
 func TestAFollowerHoldsABoundedLogAboveTheAttestedHead(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 4, patient)
 	d.attest("one", d.nodes...)
 	leader, x := d.leader(), d.followers()[0].path.running()
@@ -79,6 +81,7 @@ func TestTheWindowCountsEntriesAndLetsANewLeaderReplaceThem(t *testing.T) {
 }
 
 func TestALeaderThatExceedsItsAllowanceIsRefusedAlsoInTheNextGroup(t *testing.T) {
+	testmode.E2E(t)
 	for name, entry := range map[string][]byte{
 		"a refused action": encodeEntry(0, 0, machine.Stamp(time.Now().UnixMilli()), [][]byte{unpaidAction(4096)}),
 		"no entry":         append(make([]byte, 24), bytes.Repeat([]byte{0xff}, 4096)...),
@@ -110,6 +113,7 @@ func TestALeaderThatExceedsItsAllowanceIsRefusedAlsoInTheNextGroup(t *testing.T)
 }
 
 func TestAnHonestLeaderStopsOrderingWhatNobodyPaysFor(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 4, patient)
 	d.order("one", d.nodes...)
 	leader, follower := d.leader(), d.followers()[0]
@@ -150,6 +154,7 @@ func TestAnAllowanceRefillsByClusterTimeOrByLocalTime(t *testing.T) {
 }
 
 func TestWithoutResetsNoLeaderIsRefused(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 3, patient)
 	for _, x := range d.followers() {
 		x.path.owe(debtor{id: d.leader().id}, unpaidAllowance, -1<<30)
@@ -160,6 +165,7 @@ func TestWithoutResetsNoLeaderIsRefused(t *testing.T) {
 }
 
 func TestAPeerHasABoundedNumberOfBatchesAtTheLeader(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 1, patient)
 	d.order("one", d.nodes...)
 	p, release := d.nodes[0].path, make(chan struct{})

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // history writes n actions and cuts every log right behind them.
@@ -34,6 +36,7 @@ func short() Timing {
 func (x *node) voters() []string { return x.path.Status().Voters }
 
 func TestAnObserverFollowsALogThatWasCut(t *testing.T) {
+	testmode.E2E(t)
 	c := newClusterWith(t, 3, short(), dumping)
 	c.history(30)
 	c.prune(t, c.nodes...)
@@ -62,6 +65,7 @@ func TestAnObserverFollowsALogThatWasCut(t *testing.T) {
 }
 
 func TestAnObserverMovesOnWhenItsServerDies(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 4, quick)
 	c.leader().submit("one")
 	x := c.add()
@@ -87,6 +91,7 @@ func TestAnObserverMovesOnWhenItsServerDies(t *testing.T) {
 func (x *node) entries() uint64 { return u64([]byte(x.get("m/head"))) }
 
 func TestAnObserverOfAnUnsignedLogStopsWhenItsOwnDiffers(t *testing.T) {
+	testmode.E2E(t)
 	c := newClusterWith(t, 3, quick, unsigned)
 	c.leader().submit("one")
 	x := c.add()
@@ -105,6 +110,7 @@ func TestAnObserverOfAnUnsignedLogStopsWhenItsOwnDiffers(t *testing.T) {
 }
 
 func TestAFifthNodeBecomesAVoterOfAClusterWithACutLog(t *testing.T) {
+	testmode.E2E(t)
 	c := newClusterWith(t, 4, short(), dumping)
 	c.history(30)
 	c.prune(t, c.nodes...)
@@ -135,6 +141,7 @@ func TestAFifthNodeBecomesAVoterOfAClusterWithACutLog(t *testing.T) {
 }
 
 func TestAVoterIsReplacedInOneStep(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 3, quick)
 	c.leader().submit("one")
 	x := c.add()
@@ -158,6 +165,7 @@ func TestAVoterIsReplacedInOneStep(t *testing.T) {
 }
 
 func TestAVoterBehindACutLogFetchesStateAndGoesOn(t *testing.T) {
+	testmode.E2E(t)
 	c := newClusterWith(t, 4, short(), dumping)
 	c.leader().submit("one")
 	c.same(c.nodes...)
@@ -190,6 +198,7 @@ func TestAVoterBehindACutLogFetchesStateAndGoesOn(t *testing.T) {
 }
 
 func TestASnapshotIsTakenRightAfterAMembershipChange(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 3, quick)
 	c.leader().submit("one")
 	x := c.add()
@@ -217,6 +226,7 @@ func TestASnapshotIsTakenRightAfterAMembershipChange(t *testing.T) {
 }
 
 func TestANodeThatWasAwayAcceptsALeaderItHasNeverHeardOf(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 3, quick)
 	c.leader().submit("one")
 	c.same(c.nodes...)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -23,6 +24,7 @@ func (d *driven) offerTo(x *node, a wire.Anchor) (wait func() error) {
 const farIndex = 1 << 20
 
 func TestAnOfferKeepsTheEntriesThatWereAppliedWhileItWaited(t *testing.T) {
+	testmode.E2E(t)
 	timing := patient
 	timing.CatchUp = patience
 	d := newFixed(t, 4, timing)
@@ -52,6 +54,7 @@ func TestAnOfferKeepsTheEntriesThatWereAppliedWhileItWaited(t *testing.T) {
 }
 
 func TestAnOfferKeepsTheEntriesThatARestartHasReplayed(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, patient)
 	x, final := d.nodes[1], d.attest("final", d.nodes...)
 	signed := d.order("signed", d.nodes...)
@@ -73,6 +76,7 @@ func TestAnOfferKeepsTheEntriesThatARestartHasReplayed(t *testing.T) {
 }
 
 func TestOffersRestartRaftOnlySoOften(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, patient)
 	x := d.nodes[1]
 	d.attest("final", d.nodes...)
@@ -89,6 +93,7 @@ func TestOffersRestartRaftOnlySoOften(t *testing.T) {
 }
 
 func TestALogIsEmptiedOnlyIfItHasNotReachedTheOfferAndAllIsOnDisk(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, patient)
 	x := d.nodes[1]
 	d.attest("one", d.nodes...)
@@ -113,6 +118,7 @@ func TestALogIsEmptiedOnlyIfItHasNotReachedTheOfferAndAllIsOnDisk(t *testing.T) 
 }
 
 func TestABaseIsMissingUntilAnyVoterSendsItsEntries(t *testing.T) {
+	testmode.E2E(t)
 	d := newDriven(t, 4, patient)
 	d.attest("one", d.nodes...)
 	x, signer, other := d.nodes[0], d.nodes[1], d.nodes[2]

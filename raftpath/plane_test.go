@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
@@ -16,6 +17,7 @@ import (
 )
 
 func TestRaftsFastPathForHeartbeatsStaysHidden(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 3, quick)
 	for _, n := range c.nodes {
 		if n.path.running().t.Beat.Load() != nil {
@@ -58,6 +60,7 @@ func (x *node) isNoVoterAt(to *node, what string, frame []byte) {
 }
 
 func TestOnlyVotersReachRaft(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 3, quick)
 	l := c.leader()
 	l.submit("one")
@@ -93,6 +96,7 @@ func TestOnlyVotersReachRaft(t *testing.T) {
 }
 
 func TestACommitIsAnnouncedAtOnce(t *testing.T) {
+	testmode.E2E(t)
 	timing := quick
 	timing.CommitTimeout = 5 * time.Second // raft alone would tell them then
 	c := newCluster(t, 4, timing)
@@ -118,6 +122,7 @@ func TestACommitIsAnnouncedAtOnce(t *testing.T) {
 }
 
 func TestANoticeThatOvertakesItsEntryIsKept(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 3, quick)
 	c.leader().submit("one")
 	c.same(c.nodes...)
@@ -143,6 +148,7 @@ func TestANoticeThatOvertakesItsEntryIsKept(t *testing.T) {
 }
 
 func TestNoLeaderReplacesWhatANodeHasApplied(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 3, quick)
 	c.leader().submit("applied")
 	c.same(c.nodes...)
@@ -169,6 +175,7 @@ func TestNoLeaderReplacesWhatANodeHasApplied(t *testing.T) {
 // A leader that was elected by a lie has other entries than those that are on their
 // way to the state machine.
 func TestWhatIsCommittedIsNotReplaced(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 1, quick)
 	l := c.leader()
 	l.submit("committed")

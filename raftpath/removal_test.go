@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -41,6 +42,7 @@ func (x *node) learns() {
 }
 
 func TestARemovedNodeStopsAndTheRestGoOn(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	for _, leads := range []bool{false, true} {
 		t.Run(fmt.Sprintf("leader=%v", leads), func(t *testing.T) {
@@ -79,6 +81,7 @@ func TestARemovedNodeStopsAndTheRestGoOn(t *testing.T) {
 }
 
 func TestANodeRemovedWhileItWasDownLearnsItFromTheOthers(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 4, quick)
 	c.leader().submit("one")
 	c.same(c.nodes...)
@@ -93,6 +96,7 @@ func TestANodeRemovedWhileItWasDownLearnsItFromTheOthers(t *testing.T) {
 }
 
 func TestOneLiarCannotStopAVoter(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 4, quick)
 	l := c.leader()
 	l.submit("one")

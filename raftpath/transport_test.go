@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -30,6 +31,7 @@ func TestAStreamIsEitherInUseOrIdle(t *testing.T) {
 }
 
 func TestEntriesWaitForAFollowerThatIsDown(t *testing.T) {
+	testmode.E2E(t)
 	c := newCluster(t, 3, quick)
 	c.leader().submit("one")
 	c.underOneLeader(func(l *node, term uint64) error {
@@ -55,6 +57,7 @@ func TestEntriesWaitForAFollowerThatIsDown(t *testing.T) {
 }
 
 func TestAnAppendIsRepeatedWhileTheFollowerHasNoRoom(t *testing.T) {
+	testmode.E2E(t)
 	d := newFixed(t, 4, patient)
 	var refusals atomic.Int64
 	full := d.capture(func(frame []byte) []byte {

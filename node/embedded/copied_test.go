@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 )
 
@@ -41,6 +42,7 @@ func (r *remarks) has(part string) bool {
 // The leader's folder is copied while it runs. The copy, started elsewhere, gets to
 // speak in its place, while the leader is cut off.
 func TestTheCopyOfAVotersFolderDoesNotTakeTheClusterOver(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	t.Run("which has signed more since", virtual(func(t *testing.T) { copiedVoter(t, true) }))
 	t.Run("which has signed nothing since", virtual(func(t *testing.T) { copiedVoter(t, false) }))
@@ -120,6 +122,7 @@ func (l *lab) attested(nodes ...*node.Node) {
 // Five voters fall apart, and a copied one votes on both sides: each side has a
 // majority and orders. Four of five would have to sign.
 func TestACopiedVoterOnBothSidesOfASplitMixesNoLogs(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestACopiedVoterOnBothSidesOfASplitMixesNoLogs) {
 		return
 	}

@@ -169,6 +169,7 @@ func TestAVoterWithAChangedDecisionFetchesTheStateAndVotesAgain(t *testing.T) {
 }
 
 func TestARunningNodeThatReadsDamageRepairsItselfBehindTheSameHandle(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestARunningNodeThatReadsDamageRepairsItselfBehindTheSameHandle) {
 		return
 	}
@@ -191,6 +192,7 @@ func TestARunningNodeThatReadsDamageRepairsItselfBehindTheSameHandle(t *testing.
 }
 
 func TestANodeThatCannotFetchTheStateYetSaysWhyAndServesNothing(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestANodeThatCannotFetchTheStateYetSaysWhyAndServesNothing) {
 		return
 	}
@@ -213,6 +215,7 @@ func TestANodeThatCannotFetchTheStateYetSaysWhyAndServesNothing(t *testing.T) {
 }
 
 func TestAFounderFetchesTheStateFromVotersThatTheGenesisDoesNotName(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestAFounderFetchesTheStateFromVotersThatTheGenesisDoesNotName) {
 		return
 	}
@@ -232,6 +235,7 @@ func TestAFounderFetchesTheStateFromVotersThatTheGenesisDoesNotName(t *testing.T
 }
 
 func TestAllVotersCanBeRepairedOneAfterTheOther(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestAllVotersCanBeRepairedOneAfterTheOther) {
 		return
 	}
@@ -266,6 +270,7 @@ func TestASurvivorIsRepairedBeforeAndAfterARecovery(t *testing.T) {
 }
 
 func TestAStateThatTheVotersContradictIsReplaced(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestAStateThatTheVotersContradictIsReplaced) {
 		return
 	}
@@ -288,6 +293,7 @@ func TestAStateThatTheVotersContradictIsReplaced(t *testing.T) {
 }
 
 func TestALoneNodeRefusesADamagedStateAndPointsToRestore(t *testing.T) {
+	testmode.E2E(t)
 	l := newLabOf(t, 1, quick, nil)
 	want := l.pay()
 	l.bounce(0)

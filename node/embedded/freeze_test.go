@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 )
 
@@ -36,6 +37,7 @@ func TestARevokedFreezeCostsAViewChangeAndConvictsNobody(t *testing.T) {
 }
 
 func TestThePrepareOfARevokedFreezeStandsAfterARestart(t *testing.T) {
+	testmode.E2E(t)
 	virtual(func(t *testing.T) { revokeFreeze(t, true) })(t)
 }
 

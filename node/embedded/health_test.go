@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -27,6 +28,7 @@ func (l *lab) awaitHealth(mayFail int, codes ...string) {
 }
 
 func TestARestoredVoterIsReportedEverywhereAndSignsAgainAfterARenewal(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestARestoredVoterIsReportedEverywhereAndSignsAgainAfterARenewal) {
 		return
 	}
@@ -86,6 +88,7 @@ func TestARestoredVoterIsReportedEverywhereAndSignsAgainAfterARenewal(t *testing
 }
 
 func TestEveryNodeNamesABrokenLinkAndCountsIt(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestEveryNodeNamesABrokenLinkAndCountsIt) {
 		return
 	}

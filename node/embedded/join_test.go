@@ -91,6 +91,7 @@ func (l *lab) join(role membership.Role, seen *progress) *node.Node {
 }
 
 func TestNodesCatchUpWithAHistoryThatNoLogHolds(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestNodesCatchUpWithAHistoryThatNoLogHolds) {
 		return
 	}
@@ -226,6 +227,7 @@ func (l *lab) verdict(url, round string) *deliberatic.Verdict {
 
 // The fetch that brought the state may fail, and another finish with entries alone.
 func TestAttestationFollowsAFetchedStateThoughTheFetchNeverEnds(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestAttestationFollowsAFetchedStateThoughTheFetchNeverEnds) {
 		return
 	}

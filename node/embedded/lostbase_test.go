@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/rules/recovery"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/node/finality"
@@ -89,6 +90,7 @@ func (l *lab) report(i int, path string) *recovery.Report {
 }
 
 func TestVotersThatLackTheirBaseSaySoAndRecoverWithoutIt(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestVotersThatLackTheirBaseSaySoAndRecoverWithoutIt) {
 		return
 	}
@@ -143,6 +145,7 @@ func TestVotersThatLackTheirBaseSaySoAndRecoverWithoutIt(t *testing.T) {
 }
 
 func TestVotersThatLackTheirBaseContinueWhenItsHolderReturns(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestVotersThatLackTheirBaseContinueWhenItsHolderReturns) {
 		return
 	}
@@ -155,6 +158,7 @@ func TestVotersThatLackTheirBaseContinueWhenItsHolderReturns(t *testing.T) {
 }
 
 func TestDroppingMissingEntriesKeepsThoseThatASurvivorHas(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestDroppingMissingEntriesKeepsThoseThatASurvivorHas) {
 		return
 	}

@@ -49,6 +49,7 @@ func (l *lab) metric(url, name, label string) (sum float64) {
 var submission = map[string]any{"type": "proposal", "domain": "ops.storage", "payload": map[string]any{}, "quorum": 2, "expires_in_ms": 3_600_000}
 
 func TestAnyNodeShowsHowEachMemberStands(t *testing.T) {
+	testmode.E2E(t)
 	l := newLab(t, quick, nil)
 	for _, url := range l.urls {
 		l.await("every member's word", func() bool {
@@ -79,6 +80,7 @@ func TestAnyNodeShowsHowEachMemberStands(t *testing.T) {
 }
 
 func TestTheMetricsFollowWhatTheClusterDoes(t *testing.T) {
+	testmode.E2E(t)
 	l := newLab(t, quick, nil)
 	l.write(10, l.urls...).wait()
 	if _, err := l.as("ada", l.urls[0]).Do(l.ctx, "acp.submit", submission); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -84,6 +85,7 @@ func (l *lab) proven(urls ...string) *client.Client {
 var voteInNoRound = map[string]any{"roundId": "ada/none", "choice": "yes"}
 
 func TestAForgedRefusalMakesNoActionRunTwice(t *testing.T) {
+	testmode.E2E(t)
 	l := newLabOf(t, 1, quick, nil)
 	runs := 0
 	for forged, want := range map[string]string{
@@ -116,6 +118,7 @@ func TestAForgedRefusalMakesNoActionRunTwice(t *testing.T) {
 }
 
 func TestARefusalIsFinalWithItsProof(t *testing.T) {
+	testmode.E2E(t)
 	l := newLabOf(t, 1, quick, nil)
 	var earlier *proof.Proof
 	for _, c := range []struct {
@@ -152,6 +155,7 @@ func TestARefusalIsFinalWithItsProof(t *testing.T) {
 }
 
 func TestTheIDOfAnotherPrincipalsActionRevealsNoProof(t *testing.T) {
+	testmode.E2E(t)
 	l := newLabOf(t, 1, quick, nil)
 	ada := l.as("ada", l.urls[0])
 	action, err := ada.Sign(l.ctx, "agora.vote", voteInNoRound)
@@ -173,6 +177,7 @@ func TestTheIDOfAnotherPrincipalsActionRevealsNoProof(t *testing.T) {
 }
 
 func TestEveryFieldOfAProvenResponseIsVerified(t *testing.T) {
+	testmode.E2E(t)
 	l := newLabOf(t, 1, quick, nil)
 	for name, change := range map[string]func(*api.Answer){
 		"seq":       func(a *api.Answer) { a.Seq++ },
@@ -197,6 +202,7 @@ func TestEveryFieldOfAProvenResponseIsVerified(t *testing.T) {
 
 // Honest nodes wait for a leaf that they do not have yet, so a false one must not reach them.
 func TestAFalseLeafInAResponseHoldsUpNoHonestNode(t *testing.T) {
+	testmode.E2E(t)
 	l := newLabOf(t, 1, quick, nil)
 	var asked atomic.Int64
 	liar := l.lying(func(method string, honest rpcReply) rpcReply {

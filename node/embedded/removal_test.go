@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
@@ -59,6 +60,7 @@ func (l *lab) stopsAsRemoved(n *node.Node) {
 }
 
 func TestAVoterRemovedWhileItWasDownStopsWhenItReturns(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	for _, late := range []bool{false, true} {
 		name := "soon after"
@@ -84,6 +86,7 @@ func TestAVoterRemovedWhileItWasDownStopsWhenItReturns(t *testing.T) {
 }
 
 func TestAnObserverRemovedWhileItWasDownStopsWhenItReturns(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestAnObserverRemovedWhileItWasDownStopsWhenItReturns) {
 		return
 	}
@@ -104,6 +107,7 @@ func TestAnObserverRemovedWhileItWasDownStopsWhenItReturns(t *testing.T) {
 }
 
 func TestANodeRemovedBeforeItHeldAnyStateStops(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestANodeRemovedBeforeItHeldAnyStateStops) {
 		return
 	}
@@ -122,6 +126,7 @@ func TestANodeRemovedBeforeItHeldAnyStateStops(t *testing.T) {
 
 // Two of five voters are lost. The removal of one would have to be signed by four.
 func TestAVoterIsRemovedOnlyWhileEnoughOthersCanSignThat(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestAVoterIsRemovedOnlyWhileEnoughOthersCanSignThat) {
 		return
 	}
@@ -165,6 +170,7 @@ func TestAVoterIsRemovedOnlyWhileEnoughOthersCanSignThat(t *testing.T) {
 }
 
 func TestThreeOfFiveVotersOrderAfterAnUnsignedRemovalWithoutTheirLeader(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestThreeOfFiveVotersOrderAfterAnUnsignedRemovalWithoutTheirLeader) {
 		return
 	}
@@ -190,6 +196,7 @@ func TestThreeOfFiveVotersOrderAfterAnUnsignedRemovalWithoutTheirLeader(t *testi
 }
 
 func TestAVoterThatRestartsDuringAnUnsignedRemovalEntersTheNextEpoch(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestAVoterThatRestartsDuringAnUnsignedRemovalEntersTheNextEpoch) {
 		return
 	}
@@ -213,6 +220,7 @@ func TestAVoterThatRestartsDuringAnUnsignedRemovalEntersTheNextEpoch(t *testing.
 
 // Of four voters one is lost, and one answers but has lost the key that signs the log.
 func TestAVoterThatAnswersAndSignsNothingIsNoSigner(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestAVoterThatAnswersAndSignsNothingIsNoSigner) {
 		return
 	}

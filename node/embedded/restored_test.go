@@ -136,6 +136,7 @@ func TestAProofFromAnotherClusterAccusesNobodyHere(t *testing.T) {
 }
 
 func TestARoundThatEndsWhileAVoterIsAwayIsForgottenWhenItFetchesTheState(t *testing.T) {
+	testmode.E2E(t)
 	if ranVirtually(t, TestARoundThatEndsWhileAVoterIsAwayIsForgottenWhenItFetchesTheState) {
 		return
 	}

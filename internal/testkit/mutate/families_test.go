@@ -19,11 +19,14 @@ import (
 	"testing"
 
 	"golang.org/x/tools/go/packages"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 const repository = "../../../"
 
 func TestEveryMutantAppliesInOnePlaceAndTypeChecks(t *testing.T) {
+	testmode.E2E(t)
 	patched, dirs := map[string]map[string]string{}, map[string][]string{}
 	seen := map[string]string{}
 	for _, m := range load(t, repository+"pbft/mutants", repository+"jepsen/mutants", "../virtual/seeds") {

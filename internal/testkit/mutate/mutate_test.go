@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 const (
@@ -45,6 +47,7 @@ func load(t *testing.T, paths ...string) []Mutant {
 }
 
 func TestAPatchFollowsItsLinesOnlyWhileTheyAreUnique(t *testing.T) {
+	testmode.E2E(t)
 	for text, want := range map[string]string{
 		"// Moved.\n\n" + source:                      "One() int {\n\treturn 2",
 		source + "func Twin() int {\n\treturn 1\n}\n": "several places",
@@ -58,6 +61,7 @@ func TestAPatchFollowsItsLinesOnlyWhileTheyAreUnique(t *testing.T) {
 }
 
 func TestAMutantIsCaughtOnlyByATestThatPassesWithoutIt(t *testing.T) {
+	testmode.E2E(t)
 	for _, c := range []struct {
 		statement, test, want string
 		judged                bool

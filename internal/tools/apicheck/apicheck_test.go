@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // released is a module with one case of each thing that a snapshot must keep.
@@ -19,7 +21,9 @@ var released = map[string]string{
 	"peer/peer.go":        "package peer\ntype Addr struct{ Host string }\nfunc Dial() {}",
 	"node/types.go":       "package node\ntype Config struct{ Dir string }",
 	"node/node.go": `package node
-import "example.com/m/peer"
+import (
+	"example.com/m/peer"
+)
 import "example.com/m/internal/key"
 type Signer = key.Key
 func Start(c Config, a peer.Addr) {}
@@ -74,6 +78,7 @@ func frozen(t *testing.T) string {
 }
 
 func TestCheckFindsExactlyTheIncompatibleChanges(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	snapshot := frozen(t)
 	for name, c := range map[string]struct {
@@ -157,6 +162,7 @@ func TestCheckFindsExactlyTheIncompatibleChanges(t *testing.T) {
 }
 
 func TestWriteRefusesADocumentedNameThatIsMissing(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	for line, want := range map[string]string{"node Begin": "node.Begin", "gone *": "gone.*", "node": "want a package and"} {
 		src, data := t.TempDir(), t.TempDir()

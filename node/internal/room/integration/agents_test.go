@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/mcptest"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/internal/room"
 )
@@ -66,6 +67,7 @@ func (p *person) seesActivity(seat string, tools ...string) {
 }
 
 func TestAnAgentOverMCPComparesOffersTalksAndFinishesItsTask(t *testing.T) {
+	testmode.E2E(t)
 	s := newSite(t, 1, func(*node.Config) {})
 	s.install("../testdata/outing")
 	mia := s.start("An outing for two people", "outing", "Mia")
@@ -151,6 +153,7 @@ func cheapOffer(need string) coalition.Offer {
 }
 
 func TestAnAgentWithItsOwnKeysJoinsAtTheDoorOffersAndDecides(t *testing.T) {
+	testmode.E2E(t)
 	s, ctx := newSite(t, 1, func(*node.Config) {}), t.Context()
 	mia := s.start("Two people need a hall and a budget", "", "Mia")
 	door := get[room.Door](s, mia.token, "/v1/coalition/door", nil)
@@ -188,6 +191,7 @@ func TestAnAgentWithItsOwnKeysJoinsAtTheDoorOffersAndDecides(t *testing.T) {
 }
 
 func TestABusinessOffersAndWorksButHasNoSeat(t *testing.T) {
+	testmode.E2E(t)
 	s, ctx := newSite(t, 1, func(*node.Config) {}), t.Context()
 	mia := s.start("Two people need a hall, a budget and a cake", "", "Mia")
 	link := get[room.Invitations](s, mia.token, "/v1/invitations", object{"kind": "business"}).Invitations[0].Link
@@ -216,6 +220,7 @@ func TestABusinessOffersAndWorksButHasNoSeat(t *testing.T) {
 }
 
 func TestTheRoomPlansWithoutAnAgentThatStaysSilent(t *testing.T) {
+	testmode.E2E(t)
 	var ahead atomic.Int64
 	s := newSite(t, 1, func(c *node.Config) {
 		c.Clock = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }

@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/catalog"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
 	"github.com/deliberd/deliberd/internal/service/packdir"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/internal/testkit/vectors"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/internal/room"
@@ -152,6 +153,7 @@ func obliging(r modeltest.Request) modeltest.Response {
 }
 
 func TestHelpersAndADeviceTakeSeatsAndTheModelStopsAtItsCap(t *testing.T) {
+	testmode.E2E(t)
 	models := modeltest.New(t, modeltest.Models{"m": obliging})
 	s := newSite(t, 1, func(c *node.Config) { c.Rooms = node.RoomConfig{Model: models.Spec("m"), Budget: 0.04, Price: 100} }) // 1.2 cents a call
 	mia := s.start("For a picnic we need a place and an invitation", "", "")
@@ -224,6 +226,7 @@ func (s *site) install(dir string) {
 }
 
 func TestRoomsWithTheReferencePacksReachTheirPlans(t *testing.T) {
+	testmode.E2E(t)
 	dir := vectors.Reference(t, "coalition-reference/packs")
 	s := newSite(t, 1, func(*node.Config) {})
 	for _, name := range []string{"world-tour", "tool-library"} {
@@ -270,6 +273,7 @@ func TestAJobThatIsDeclinedGoesToAnotherAndALateJoinerOnlyTalks(t *testing.T) {
 }
 
 func TestARoomWithAPackSurvivesItsLeaderAndLeaksNoCanary(t *testing.T) {
+	testmode.E2E(t)
 	engine, models := new(searchEngine), modeltest.New(t, modeltest.Models{"m": obliging})
 	server := httptest.NewServer(engine)
 	t.Cleanup(server.Close)

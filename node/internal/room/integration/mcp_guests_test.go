@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/internal/service/roomview"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node/internal/room"
 )
 
@@ -99,6 +100,7 @@ func (s *site) lunch(titles ...string) *guest {
 }
 
 func TestOneFormShowsAndSignsAllPartsOfAPlan(t *testing.T) {
+	testmode.E2E(t)
 	s := plainSite(t)
 	for _, ownKeys := range []bool{false, true} {
 		mia := s.lunch("Soup", "Bread", "Cake", "Tea", "Gift")

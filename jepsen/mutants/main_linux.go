@@ -14,7 +14,7 @@ import (
 )
 
 // fastPathTest passes once nodes that take Raft's fast path for heartbeats have diverged.
-const fastPathTest = "test ./jepsen/pauses -run TestWithTheFastPathADivergenceIsFound -control 5m -timeout 10m"
+const fastPathTest = "test -tags e2e ./jepsen/pauses -run TestWithTheFastPathADivergenceIsFound -control 5m -timeout 10m"
 
 type options struct {
 	pattern, part, out, write string

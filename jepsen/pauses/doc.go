@@ -11,12 +11,12 @@
 // node has applied, and every acknowledged write. The default takes half a
 // minute; the soak that a release needs is
 //
-//	go test ./jepsen/pauses -run TestLeaderPausesCauseNoDivergence -pauses 300 -timeout 30m
+//	go test -tags e2e ./jepsen/pauses -run TestLeaderPausesCauseNoDivergence -pauses 300 -timeout 30m
 //
 // That the harness would see a divergence is shown with the fast path exposed,
 // which finds one within minutes:
 //
-//	go test ./jepsen/pauses -run TestWithTheFastPathADivergenceIsFound -control 5m -timeout 10m
+//	go test -tags e2e ./jepsen/pauses -run TestWithTheFastPathADivergenceIsFound -control 5m -timeout 10m
 //
 // Flags: -nodes, -clients (per node), -dir (folder for the nodes' data; memory
 // by default, since disks are not the subject here), -v for progress.

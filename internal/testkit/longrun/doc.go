@@ -2,7 +2,7 @@
 // protocol at a steady rate, with retention, backups and occasional faults, and what they use must
 // be flat in the second half of the run.
 //
-//	go test -timeout 0 -v ./internal/testkit/longrun -args -duration 2h
+//	go test -tags e2e -timeout 0 -v ./internal/testkit/longrun -args -duration 2h
 //
 // The run has 24 periods, and the retention age is one of them. Each period has a verified backup and a fault: the
 // leader or a follower is killed, stopped or paused for 8 seconds. Two nodes are only ever paused, because a restart

@@ -16,5 +16,5 @@
 // and a command like this one. Without the right to mount, the test unmounts archive disks by renaming them, and fills
 // no disk.
 //
-//	DELIBERD_LONG=1 DELIBERD_SEED=7 go test -count=1 ./cmd/deliberd/internal/lifecycle -args -seeds 1
+//	DELIBERD_LONG=1 DELIBERD_SEED=7 go test -tags e2e -count=1 ./cmd/deliberd/internal/lifecycle -args -seeds 1
 package lifecycle

@@ -130,7 +130,7 @@ func (w *world) report() {
 		lines := strings.SplitAfter(string(text), "\n")
 		w.Logf("the log of %s ends:\n%s", m, strings.Join(lines[max(0, len(lines)-15):], ""))
 	}
-	w.Logf("to repeat: DELIBERD_LONG=1 DELIBERD_SEED=%d go test -count=1 ./cmd/deliberd/internal/lifecycle -args -seeds 1", w.seed)
+	w.Logf("to repeat: DELIBERD_LONG=1 DELIBERD_SEED=%d go test -tags e2e -count=1 ./cmd/deliberd/internal/lifecycle -args -seeds 1", w.seed)
 }
 
 // newName numbers the things that the operator makes.

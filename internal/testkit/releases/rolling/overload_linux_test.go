@@ -27,7 +27,7 @@ var (
 // BenchmarkOverload sends proposals of 20 kB to four processes: from 50 clients, from 1,000, and from
 // 50 again. It logs the outcomes of each phase, and reports the overloaded rate as a share of the other.
 //
-//	go test -run '^$' -bench Overload/current -benchtime 1x -v . -busy-loops 10
+//	go test -tags e2e -run '^$' -bench Overload/current -benchtime 1x -v . -busy-loops 10
 func BenchmarkOverload(b *testing.B) {
 	for name, program := range map[string]func(testing.TB) build{"current": buildCurrent, "release": buildRelease} {
 		b.Run(name, func(b *testing.B) {

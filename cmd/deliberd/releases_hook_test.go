@@ -1,8 +1,10 @@
 package main
 
 import (
+	"io/fs"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -46,12 +48,21 @@ func TestTheInstalledHookOfEveryReleaseDecidesByItsPolicy(t *testing.T) {
 	})
 }
 
-// storedHook gives an agent's stored settings the paths of this test. It returns what runs the
-// hook for a shell command, as the agent would.
+// storedHook gives an agent's stored files the paths of this test, and the right to run that an archive does not keep.
+// It returns what runs the hook for a shell command, as the agent would.
 func (u *upgraded) storedHook(file, event, tool string) func(command string) *exec.Cmd {
-	settings := strings.NewReplacer(releases.HookProgram, u.bin, releases.HookHome, u.dir).Replace(string(u.read(file)))
-	u.must(os.WriteFile(filepath.Join(u.dir, file), []byte(settings), 0o600))
-	line, project := session.Field([]byte(settings), "hooks", event, 0, "hooks", 0, "command"), u.TempDir()
+	paths := strings.NewReplacer(releases.HookProgram, u.bin, releases.HookHome, u.dir)
+	u.must(fs.WalkDir(os.DirFS(u.dir), path.Dir(file), func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		stored, content := filepath.Join(u.dir, name), paths.Replace(string(u.read(name)))
+		if strings.HasPrefix(content, "#!") {
+			u.must(os.Chmod(stored, 0o700))
+		}
+		return os.WriteFile(stored, []byte(content), 0o600)
+	}))
+	line, project := session.Field(u.read(file), "hooks", event, 0, "hooks", 0, "command"), u.TempDir()
 	return func(command string) *exec.Cmd {
 		cmd := exec.CommandContext(u.ctx, "sh", "-c", line)
 		cmd.Dir, cmd.Env = project, append(u.command().Env, "PATH="+os.Getenv("PATH"))

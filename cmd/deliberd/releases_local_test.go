@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
@@ -27,15 +28,19 @@ func TestUpgradeSwitchesTheLocalNodeOfEveryRelease(t *testing.T) {
 	})
 }
 
-func TestALocalNodeWhoseKeysAreOnlyInABrowserKeepsItsVersion(t *testing.T) {
+func TestTheLocalNodeOfEveryReleaseServesWithoutAnOperatorsKey(t *testing.T) {
 	afterEachRelease(t, releases.Hook, func(u *upgraded) {
 		u.moveLocalNode()
-		// A release's default differs from the stored choice only in that it deletes these files.
+		// A release's default, which keeps the keys in a browser, differs from the stored choice only in that it
+		// deletes these files. The operator's are gone before the first start, so the switch cannot use them.
+		deleteKey := func(name string) { u.must(os.Remove(filepath.Join(u.dir, storedLocalNode, "keys", name+".json"))) }
+		deleteKey("operator")
+		deleteKey("operator.spare")
 		kim := signIn(u.T, string(u.prints("enrol", "console", "--no-open", "--passphrase-file", releases.PassphraseFile)))
-		for _, name := range []string{"kim", "operator", "operator.spare"} {
-			u.must(os.Remove(filepath.Join(u.dir, storedLocalNode, "keys", name+".json")))
-		}
-		if u.commit != releases.Fourth { // a later release's browser can request the switch
+		deleteKey("kim")
+		u.prints(`"version":`+mustJSON(u.T, feature.OldestServed), "upgrade", "--json")
+
+		if u.commit != releases.Fourth { // a later release's browser can request the next version
 			u.prints("open this page in your signed-in browser", "upgrade")
 			return
 		}

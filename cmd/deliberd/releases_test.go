@@ -104,7 +104,13 @@ func (u *upgraded) refuses(code string, args ...string) {
 func (u *upgraded) restore(flags ...string) (*releases.Record, *session.Session) {
 	record, err := releases.ReadRecord(u.dir)
 	u.must(err)
-	u.prints(record.Head.Root, "backup", "verify", releases.BackupFile, "--trust", storedGenesis, "--json")
+	verify := []string{"backup", "verify", releases.BackupFile, "--trust", storedGenesis}
+	if record.Recovery != "" {
+		u.refuses("recovery_not_accepted", verify...)
+		accept := "--accept-recovery=" + record.Recovery
+		verify, flags = append(verify, accept), append(flags, accept)
+	}
+	u.prints(record.Head.Root, append(verify, "--json")...)
 	flags = append(flags, "--http", "127.0.0.1:0", "--listen", "/ip4/127.0.0.1/tcp/0")
 	u.prints("restored", append([]string{"restore", releases.BackupFile, "restored"}, flags...)...)
 	n, err := node.Start(u.ctx, node.Config{
@@ -144,6 +150,12 @@ func (u *upgraded) compareOutcomes(record *releases.Record, s *session.Session) 
 
 func TestTheBackupOfFourVotersOfEveryReleaseIsRestored(t *testing.T) {
 	afterEachRelease(t, releases.FourClean, func(u *upgraded) {
+		u.compareOutcomes(u.restore("--as", "keys/operator.json", "--trust", storedGenesis))
+	})
+}
+
+func TestTheBackupOfTheRecoveredClusterOfEveryReleaseIsRestored(t *testing.T) {
+	afterEachRelease(t, releases.Recovered, func(u *upgraded) {
 		u.compareOutcomes(u.restore("--as", "keys/operator.json", "--trust", storedGenesis))
 	})
 }

@@ -30,7 +30,6 @@ func (r release) makeActions(ctx context.Context, dir string) {
 	r.writeLog(ctx, dir, "merit", (*cluster).recordMerit)
 	r.writeLog(ctx, dir, "replacement", (*cluster).recordReplacement)
 	r.writeLog(ctx, dir, "clock", (*cluster).recordClock)
-	r.writeLog(ctx, dir, "upgrade", (*cluster).recordUpgrade)
 }
 
 func (r release) writeLog(ctx context.Context, dir, name string, script func(*cluster) recorded) {

@@ -11,8 +11,9 @@ import (
 func (c *cluster) recordMembership() recorded {
 	c.foundWithTwoOperators()
 	c.changeOperators()
-	c.inviteAndRemove()
+	c.withdrawInvitations()
 	c.grow(4)
+	c.shareCluster()
 	c.renewKeys()
 	kill(c.nodes[3])
 	c.proposeUpgrade(c.nodes[3])
@@ -48,27 +49,24 @@ func (c *cluster) changeOperators() {
 	c.approve()
 }
 
-// inviteAndRemove invites a voter, and adds and removes an observer. It withdraws
-// the voter's invitation.
-func (c *cluster) inviteAndRemove() {
-	approve := func() {
-		changes := c.Read("operator", "membership.changes", object{})
-		if id := session.Field(changes, "changes", 0, "change"); id != "" {
-			c.Do("second", "membership.approve", object{"change": id})
-		}
+// withdrawInvitations has an operator withdraw its own invitation, and a quorum revoke another's.
+func (c *cluster) withdrawInvitations() {
+	invite := func(operator, role string) object {
+		key := publicKey()
+		c.Do(operator, "membership.invite", object{"key": key, "role": role, "expires_in_ms": 3_600_000})
+		c.approve()
+		return object{"key": key}
 	}
-	key := publicKey()
-	c.Do("operator", "membership.invite", object{"key": key, "role": "voter", "expires_in_ms": 3_600_000})
-	approve()
-	c.Do("operator", "membership.uninvite", object{"key": key})
+	c.Do("operator", "membership.uninvite", invite("operator", "voter"))
+	c.Do("operator", "membership.revoke_invitation", invite("second", "observer"))
+	c.approve()
+}
 
-	p := c.newProcess("observer")
-	c.configure(p, "join", c.invite("observer", "operator"))
-	c.start(p)
-	c.agree(p)
-	c.Do("operator", "membership.remove", object{"node": p.record.ID})
-	approve()
-	kill(p)
+// shareCluster has the second operator confirm the voter that the first has invited for it. Both claim a domain.
+func (c *cluster) shareCluster() {
+	c.cli("operator", "confirm", "--data", c.nodes[3].Data(), "--as", "second")
+	c.Do("operator", "membership.claim", object{"pattern": "joint.*", "owners": c.operators})
+	c.approve()
 }
 
 // proposeUpgrade proposes the next version twice, and withdraws it. The release refuses a

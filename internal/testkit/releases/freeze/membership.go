@@ -16,8 +16,8 @@ func (c *cluster) found() {
 	c.startFounders()
 }
 
-// foundWithTwoOperators starts a cluster of two nodes with an operator each. The flags are for "genesis new".
-func (c *cluster) foundWithTwoOperators(flags ...string) {
+// foundWithTwoOperators starts a cluster of two nodes with an operator each.
+func (c *cluster) foundWithTwoOperators() {
 	c.operators = []string{"operator", "second"}
 	for i, operator := range c.operators {
 		p := c.newProcess(fmt.Sprint("node", i+1))
@@ -26,7 +26,7 @@ func (c *cluster) foundWithTwoOperators(flags ...string) {
 		founder := c.cli("genesis", "founder", "--as", operator, "--data", p.Data(), "--announce", p.Listen)
 		check(os.WriteFile(c.path(p.Home, "founder.json"), []byte(founder), 0o600))
 	}
-	c.cli(append([]string{"genesis", "new", "--name", "two operators", "node1/founder.json", "node2/founder.json"}, flags...)...)
+	c.cli("genesis", "new", "--name", "two operators", "node1/founder.json", "node2/founder.json")
 	for _, operator := range c.operators {
 		c.cli("genesis", "sign", "genesis.json", "--as", operator)
 	}

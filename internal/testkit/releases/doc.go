@@ -1,6 +1,10 @@
 // Package releases holds what each release of deliberd stored and answered, frozen,
 // so that tests can show that later builds open all of it.
 //
+// Without a build tag, the tests replay every stored log, verify every proof, and continue each
+// release's single nodes. With the tag e2e they also continue the clusters of several nodes, and
+// disturb their switch to state-machine version 5.
+//
 // # Adding a release
 //
 // Run this in the repository's root, and commit what it writes:
@@ -69,6 +73,7 @@
 // of the membership.
 //
 // The archives leave out the zeros at the end of each file; use [Unpack], which restores them.
+// They keep no file modes.
 // All keys and tokens in the archives were made for them and protect nothing.
 //
 // Rounds, runs and standing approvals stay open for 30 days at most. A test that starts nodes must

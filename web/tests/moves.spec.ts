@@ -113,7 +113,7 @@ test("a reviewer sees what a weight is made of and passes the review on, and an 
 
 test("a request of a machine that has no query for the moves offers its own action", async ({ signIn }) => {
   const page = await signIn("kim");
-  const knock = { kind: "coalition.respond", subject: "picnic", title: "Somebody knocks", context: { knock: "1" } };
+  const knock = { ask: "admit", kind: "coalition.respond", subject: "picnic", title: "Somebody knocks", context: { knock: "1" } };
   await forge(page, "agent.inbox", (inbox: object) => Object.assign(inbox, { asks: [knock] }));
   await page.reload();
   await offered(page, "Admit", "Decline");

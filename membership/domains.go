@@ -1,7 +1,6 @@
 package membership
 
 import (
-	"strconv"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/feature"
@@ -57,17 +56,4 @@ func (s *step) ownershipNotes(operator, successor string) ([]string, error) {
 		note = successor + " takes the place of " + operator + " as an owner of " + owned
 	}
 	return []string{note, "unless " + operator + " approves this, verifiers treat it as a reset of those records that pins do not guard"}, nil
-}
-
-// upgradeNotes says what stops counting when a cluster of several operators reaches [feature.Authority].
-func (s *step) upgradeNotes(operators int, version string) ([]string, error) {
-	claims := authority.ClaimsOf(s.World)
-	target, _ := strconv.ParseUint(version, 10, 64) // what is no version crosses none
-	if claims == nil || operators < 2 || s.Version >= feature.Authority || target < feature.Authority {
-		return nil, nil
-	}
-	notes, err := claims.PreviewUpgrade()
-	return append([]string{
-		"an operator will configure, escalate, evaluate and review only for its own principals; `deliberd help upgrading#what-the-switch-changes` lists the changes",
-	}, notes...), err
 }

@@ -97,7 +97,7 @@ func (s *step) preview(p PreviewParams) (Effect, error) {
 		return Effect{}, err
 	}
 	e.Body = c.Body
-	e.Notes, err = s.notes(e, c)
+	e.Notes, err = s.notes(e)
 	e.Notes = slices.Insert(e.Notes, 0, seats...)
 	return e, err
 }

@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/authority"
@@ -16,7 +14,7 @@ import (
 
 // The notes of a preview put its result into sentences, and add advice. They predict nothing.
 
-func (s *step) notes(e Effect, c *changeRecord) ([]string, error) {
+func (s *step) notes(e Effect) ([]string, error) {
 	notes := e.shifts()
 	for _, event := range e.Events {
 		more, err := s.eventNotes(e, event)
@@ -25,16 +23,7 @@ func (s *step) notes(e Effect, c *changeRecord) ([]string, error) {
 		}
 		notes = append(notes, more...)
 	}
-	if e.Waits && c.What == changeUpgrade {
-		more, err := s.versionNotes(e, c.Subject)
-		if err != nil {
-			return nil, err
-		}
-		notes = append(notes, more...)
-	}
-	if s.Version >= feature.OutageNotes {
-		notes = append(notes, e.outages()...)
-	}
+	notes = append(notes, e.outages()...)
 	for _, d := range e.Defects {
 		notes = append(notes, d.Warnings()...)
 	}
@@ -59,8 +48,6 @@ func (s *step) eventNotes(e Effect, event PreviewEvent) ([]string, error) {
 		return explain(event, s.totalNotes)
 	case archive.PolicyEvent:
 		return explain(event, retentionNotes)
-	case "membership.upgraded":
-		return s.versionNotes(e, id)
 	case "membership.removed":
 		n, err := s.node(id)
 		if err != nil || n == nil {
@@ -68,18 +55,13 @@ func (s *step) eventNotes(e Effect, event PreviewEvent) ([]string, error) {
 		}
 		return note("node %s (%s, admitted for %s) is removed", id, n.Role, n.Operator)
 	case "membership.operator_added":
-		if s.Version >= feature.ApprovedObservers {
-			return note("%s can then register agents, and vote on constitutions and quotas", id)
-		}
-		return note("%s can then register agents, add observers that read all data, and vote on constitutions and quotas", id)
+		return note("%s can then register agents, and vote on constitutions and quotas", id)
 	case rekeyedEvent:
 		p, _ := e.After.Of(id)
 		return note("whoever holds the new key acts as %s, which owns %d of the voters: confirm the key with %[1]s itself", id, p.Voters)
 	case "registry.domain_reset_announced":
-		if s.Version >= feature.AgreedResets {
-			return note("an owner that proposes or approves this claim waives its notice: "+
-				"%s can be reset as soon as the other owners and the pinned members agree", id)
-		}
+		return note("an owner that proposes or approves this claim waives its notice: "+
+			"%s can be reset as soon as the other owners and the pinned members agree", id)
 	case "registry.domain_reset":
 		return note("the reset of %s happens at once, because every owner and pinned member has then agreed", id)
 	}
@@ -149,12 +131,6 @@ func (s *step) totalNotes(b Limit) ([]string, error) {
 		"and register nobody, until the operators archive ended decisions or raise the total", b.Principal, held, b.Total, when)
 }
 
-func (s *step) versionNotes(e Effect, version string) ([]string, error) {
-	notes, err1 := s.upgradeNotes(len(e.After.Powers), version)
-	more, err2 := s.confirmationNotes(version)
-	return append(notes, more...), errors.Join(err1, err2)
-}
-
 func (s *step) joinNotes(e Effect, j Joined) ([]string, error) {
 	if j.Role == RoleObserver {
 		return note("%s will run an observer, which receives all that the cluster holds", j.Operator)
@@ -186,26 +162,6 @@ func (s *step) retirementNotes(e Effect, b RetireOperator) ([]string, error) {
 		return append(notes, b.Successor+" takes over the agents and humans of "+b.ID+", and can replace their keys"), nil
 	}
 	return append(notes, "the agents and humans of "+b.ID+" are revoked permanently"), nil
-}
-
-// confirmationNotes names the members that an upgrade to a version would show as unconfirmed.
-func (s *step) confirmationNotes(version string) (notes []string, err error) {
-	target, _ := strconv.ParseUint(version, 10, 64) // what is no version crosses none
-	if s.Version >= feature.ConfirmedNodes || target < feature.ConfirmedNodes {
-		return nil, nil
-	}
-	invitations, err := s.invitations((*invitationRecord).unconfirmed)
-	if err != nil {
-		return nil, err
-	}
-	members, err := Members(s.tx)
-	for _, i := range invitations {
-		if slices.ContainsFunc(members, func(n Node) bool { return n.Node == i.Node }) {
-			notes = append(notes, fmt.Sprintf("node %s will count as run by its inviter %s, until %s runs `deliberd operator confirm` on its machine",
-				i.Node, i.By, i.Operator))
-		}
-	}
-	return notes, err
 }
 
 // moreVoters warns of an operator's other voters that have been invited and do not vote yet:

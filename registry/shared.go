@@ -1,12 +1,10 @@
 package registry
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -14,7 +12,7 @@ import (
 // QueryShared lists where operators can decide for one another.
 var QueryShared = machine.DeclareQuery(table, "shared", "List the unowned domains in which several operators have granted authority.", (*step).shared)
 
-// maxShared bounds the rows of registry.shared, and the domains that the preview of an upgrade names.
+// maxShared bounds the rows of registry.shared.
 const maxShared = 50
 
 // SharedList is the result of registry.shared, ascending by pattern.
@@ -28,19 +26,16 @@ type SharedList struct {
 type SharedDomain struct {
 	Pattern   string   `json:"pattern"`
 	Operators []string `json:"operators" doc:"Those whose principals have authority there, by this pattern or a wider one."`
-
-	humans []string // of those principals
 }
 
 func (s *step) shared(struct{}) (SharedList, error) {
-	list, err := s.sharedDomains(false)
-	list.Confined = s.Version >= feature.Authority
+	list, err := s.sharedDomains()
+	list.Confined = true
 	return list, err
 }
 
-// sharedDomains leaves out a pattern whose operators are the same as those of a wider one, unless
-// forHumans is set and it adds humans.
-func (s state) sharedDomains(forHumans bool) (SharedList, error) {
+// sharedDomains leaves out a pattern whose operators are the same as those of a wider one.
+func (s state) sharedDomains() (SharedList, error) {
 	out := SharedList{Domains: []SharedDomain{}}
 	granted, err := s.authorities()
 	if err != nil {
@@ -50,11 +45,11 @@ func (s state) sharedDomains(forHumans bool) (SharedList, error) {
 		d := SharedDomain{Pattern: pattern}
 		for _, wider := range enclosing(pattern) {
 			if wider != pattern {
-				d.Operators, d.humans = union(d.Operators, granted[wider].Operators), append(d.humans, granted[wider].humans...)
+				d.Operators = union(d.Operators, granted[wider].Operators)
 			}
 		}
 		own := granted[pattern]
-		if len(without(own.Operators, d.Operators)) == 0 && (!forHumans || len(own.humans) == 0) {
+		if len(without(own.Operators, d.Operators)) == 0 {
 			continue
 		}
 		d.Operators = union(d.Operators, own.Operators)
@@ -65,15 +60,13 @@ func (s state) sharedDomains(forHumans bool) (SharedList, error) {
 		case len(out.Domains) == maxShared:
 			out.Omitted++
 		default:
-			d.humans = union(d.humans, own.humans)
 			out.Domains = append(out.Domains, d)
 		}
 	}
 	return out, nil
 }
 
-// authorities says for each pattern whose principals have a grant with authority under it. It keeps
-// only as many humans as a preview names.
+// authorities says for each pattern whose principals have a grant with authority under it.
 func (s state) authorities() (map[string]SharedDomain, error) {
 	granted := map[string]SharedDomain{}
 	err := machine.Each(s.tx, prefixHolder, "", func(key string, _ []byte) (bool, error) {
@@ -87,30 +80,9 @@ func (s state) authorities() (map[string]SharedDomain, error) {
 			return false, err
 		}
 		d := granted[pattern]
-		if d.Operators = union(d.Operators, []string{p.Operator}); p.Kind == machine.Human && len(d.humans) <= maxPreviewed {
-			d.humans = append(d.humans, id+" of "+p.Operator)
-		}
+		d.Operators = union(d.Operators, []string{p.Operator})
 		granted[pattern] = d
 		return true, nil
 	})
 	return granted, err
-}
-
-// PreviewUpgrade implements [authority.Claims].
-func (v rosterView) PreviewUpgrade() (notes []string, err error) {
-	list, err := v.sharedDomains(true)
-	for _, d := range list.Domains {
-		if len(d.humans) == 0 {
-			continue
-		}
-		humans := strings.Join(d.humans[:min(len(d.humans), maxPreviewed)], ", ")
-		if len(d.humans) > maxPreviewed {
-			humans += " and others"
-		}
-		notes = append(notes, fmt.Sprintf("in %s, the grants of %s stop counting for other operators' classified tool calls", d.Pattern, humans))
-	}
-	if list.Omitted > 0 {
-		notes = append(notes, fmt.Sprintf("%d more domains are shared in this way", list.Omitted))
-	}
-	return notes, err
 }

@@ -156,14 +156,6 @@ func TestSharedDomainsAreListedUntilTheyAreClaimed(t *testing.T) {
 	e.hire("z", "zoe", "acme.deploy")
 	e.same("shared", shared(), "acme.*: b op", "acme.deploy: b op z")
 
-	upgrade := membership.PreviewParams{What: "upgrade", Subject: "4"}
-	e.setVersion(3)
-	notes := look(e.world, membership.QueryPreview, upgrade).Notes
-	if !slices.Contains(notes, "in acme.deploy, the grants of ada of op, ben of b, zoe of z stop counting for other operators' classified tool calls") {
-		t.Errorf("the upgrade's preview says %q", notes)
-	}
-	e.setVersion(fsm.Version)
-	e.same("the preview once it is made", look(e.world, membership.QueryPreview, upgrade).Notes)
 	e.claim("acme.*", "op", "b")
 	e.same("once claimed", shared())
 }

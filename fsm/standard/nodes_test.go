@@ -151,10 +151,6 @@ func TestAVoterFromBeforeTheUpgradeIsUnconfirmedToo(t *testing.T) {
 	if n := w.listed("for b"); n.Operator != "b" || n.UnconfirmedFor != "" {
 		t.Errorf("version 3 answers %+v", n)
 	}
-	e := look(w, membership.QueryPreview, membership.PreviewParams{What: "upgrade", Subject: "4"})
-	if notes := strings.Join(e.Notes, "; "); strings.Count(notes, "operator confirm") != 1 || !strings.Contains(notes, peerOf("for b")) {
-		t.Errorf("the upgrade's preview: %s", notes)
-	}
 	w.upgrades()
 	if n, own := w.listed("for b"), w.listed("own"); n.Operator != "z" || own.Operator != "c" || own.UnconfirmedFor != "" {
 		t.Errorf("%+v, %+v", n, own)

@@ -51,8 +51,6 @@ type Claims interface {
 	CheckClaim(Claim) error
 	// PreviewClaim says in sentences what a claim would change.
 	PreviewClaim(Claim) ([]string, error)
-	// PreviewUpgrade says in sentences which grants count for less from version feature.Authority on.
-	PreviewUpgrade() ([]string, error)
 	// Defects lists the records that cannot be used or changed, ascending.
 	Defects(machine.Ctx) ([]Defect, error)
 	// Barred lists who can ask under a rule in this state, and cannot in a later one.

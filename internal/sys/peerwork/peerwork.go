@@ -21,8 +21,8 @@ var (
 	VoteChecks = Kind{"signature checks of PBFT votes", 10_000, time.Second}
 	// Statements are messages and signatures that the finality driver verifies, likewise.
 	Statements = Kind{"statements and messages about views", 10_000, time.Second / 4}
-	// Exceptions are actions that a leader orders although its own count says they are over quota.
-	Exceptions = Kind{"actions ordered above the leader's count of a quota", 100, time.Second}
+	// Exceptions are watched actions that a leader checks again, although it has refused them for now.
+	Exceptions = Kind{"checks of watched actions after a temporary refusal, with their milliseconds", 100, time.Second}
 )
 
 func (k Kind) burst() int { return int(k.Saved.Seconds() * float64(k.PerSecond)) }

@@ -43,8 +43,6 @@ const (
 	// SharedWeight: deliberatic shares an author's weight among its arguments, and has track records, declines and
 	// turnout.
 	SharedWeight = 2
-	// ExportedOutcomes: every node can verify outcomes, so node/finality adds them to exported rounds.
-	ExportedOutcomes = 2
 	// DocumentFormats: bounce has formats, and removes or rejects what a model puts around a document. Earlier runs
 	// have the rules 0.
 	DocumentFormats = 2
@@ -91,9 +89,6 @@ const (
 	OneVote = 3
 	// EraseLeftBehind: membership erases what earlier erasures have left behind.
 	EraseLeftBehind = 3
-	// ArchiveNames: every node knows the spool and the names of package archivefile. A cluster at an earlier version
-	// can still go back to a release that reads only the plain layout.
-	ArchiveNames = 3
 	// CoalitionArchives: coalition/host lets ended Coalitions be archived and erased, and keeps their ids taken.
 	CoalitionArchives = 3
 	// LastingRooms: coalition/host has lasting rooms and late guests, and limits a room's bytes.
@@ -108,8 +103,6 @@ const (
 const (
 	// BoundedTimestamps: in raftpath, every node refuses to sign old timestamps, and can demand a recent one.
 	BoundedTimestamps = 4
-	// SharedAdmission: every node admits actions with fsm.FSM.Admit.
-	SharedAdmission = 4
 	// ChargeOnce: fsm charges a signed action at most once, and not at all in an entry that has no work left for it.
 	ChargeOnce = 4
 	// SpareIDs: spare reserves another id for a sender whose id has been taken.
@@ -127,8 +120,6 @@ const (
 	Expulsion = 4
 	// UnsignedRemovals: membership records whether the removal of a voter may stay unsigned.
 	UnsignedRemovals = 4
-	// OutageNotes: membership's preview of a change has a note about outages.
-	OutageNotes = 4
 	// ScopedIDs: registry gives every operator ids that nobody else can take.
 	ScopedIDs = 4
 	// Authority: registry has claims and records of domains, origins of keys, owners and passkeys, and the protocols
@@ -166,11 +157,6 @@ const (
 	Quarantine = 4
 	// ReturningMembers: in coalition/host, lessons also follow tokens, and packs can publish some.
 	ReturningMembers = 4
-	// RoomCalendars: in rooms, every node reads time_zone and lower_threshold.
-	RoomCalendars = 4
-	// RoomAnswers: in rooms, every voter reads the documents about terms, followers and jobs with places. A leader that
-	// did not would undo what the others have done.
-	RoomAnswers = 4
 )
 
 // Version 5, of release 0.6.0.
@@ -204,9 +190,6 @@ const (
 	Changes = 5
 	// ConstitutionSpellings: a constitution can have quoted numbers, and capitals in its keywords.
 	ConstitutionSpellings = 5
-	// RoomChoices: in rooms, every voter reads answers that take only the chosen jobs, limits on the head count,
-	// companions and corrections.
-	RoomChoices = 5
 	// CanonicalTasks: in deliberatic, an answer can name any task by the hash of its canonical JSON. The stored
 	// text differs from that if it has <, > or &.
 	CanonicalTasks = 5

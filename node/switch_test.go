@@ -99,6 +99,10 @@ func TestANodeServesNothingAndRunsNoFeatureBeforeTheSwitch(t *testing.T) {
 		t.Errorf("/readyz responds with %d", ready.StatusCode)
 	}
 
+	if _, verified := current.backup(); verified.Stale {
+		t.Error("a backup before the switch counts as stale")
+	}
+
 	older.stop()
 	older.cfg.Speaks = 0
 	older.start()

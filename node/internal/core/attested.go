@@ -84,7 +84,7 @@ type attestation struct {
 	fsm      *fsm.FSM
 	feed     *feed
 	unsigned bool
-	serving  func() error // see [Core.CheckServing]
+	whole    func() error // refuses while the state is damaged
 	hurry    func()       // has the voters attest without delay
 	own      ownWrites
 }
@@ -198,7 +198,7 @@ func (a *attestation) settle(ctx context.Context) error {
 
 // viewAttested runs f on the final state through view, and returns once that state is attested.
 func (a *attestation) viewAttested(ctx context.Context, view func(func(machine.Tx) error) error, f func(machine.Tx) error) error {
-	if err := a.serving(); err != nil {
+	if err := a.whole(); err != nil {
 		return err
 	}
 	var end machine.Checkpoint

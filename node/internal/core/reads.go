@@ -17,6 +17,7 @@ type reads struct {
 	archives *archives
 	turns    *turns
 	catchUp  func(ctx context.Context, attested bool) error
+	serving  func() error // see [Core.CheckServing]
 }
 
 // read runs f on attested state, or on ordered state if ctx asks for that. Unless stale,

@@ -115,13 +115,15 @@ func (n *Core) openStore() (err error) {
 func (n *Core) prepareRequests() {
 	n.versions = newVersionGate(n.store, n.fsm, n.genesis)
 	n.attestation = &attestation{
-		store: n.store, fsm: n.fsm, feed: n.feed, unsigned: n.cfg.Unsigned, serving: n.CheckServing, hurry: n.hurry,
+		store: n.store, fsm: n.fsm, feed: n.feed, unsigned: n.cfg.Unsigned, whole: n.repair.Whole, hurry: n.hurry,
 	}
 	n.admission = &admission{attestation: n.attestation, cluster: n.cluster, verifier: n.verifier, unknown: &n.unknown, now: n.cfg.now}
 	n.writes = newWriteLimits(n.cfg.election(), n.fsm.Kinds())
 	n.archives = &archives{Dir: archivefile.In(n.cfg.Dir, n.genesis), store: n.store, fsm: n.fsm, log: n.log}
 	n.events = &eventFinder{store: n.store, fsm: n.fsm, archives: n.archives, settle: n.Settle}
-	n.reads = &reads{attestation: n.attestation, archives: n.archives, turns: newTurns(), catchUp: n.catchUpFor}
+	n.reads = &reads{
+		attestation: n.attestation, archives: n.archives, turns: newTurns(), catchUp: n.catchUpFor, serving: n.CheckServing,
+	}
 }
 
 // Run serves joins and archive files to peers, and begins the background work. It does not block.

@@ -56,6 +56,9 @@ func (n *Core) ViewFinal(f func(machine.Tx) error) error { return n.store.ViewFi
 
 // ViewAttested is ViewFinal, but returns only once a quorum has signed what f has seen.
 func (n *Core) ViewAttested(ctx context.Context, f func(machine.Tx) error) error {
+	if err := n.CheckServing(); err != nil {
+		return err
+	}
 	return n.attestation.viewAttested(ctx, n.store.ViewFinal, f)
 }
 

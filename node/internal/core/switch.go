@@ -103,12 +103,12 @@ func votersThatSpeak(members []membership.Node, version uint64) (count int) {
 // requestSwitch sends this voter's request for the switch, unless the log has it.
 //
 // Earlier programs refuse the action, and would compute another state for its entry. So it waits until a quorum has
-// announced this program: an operator who replaces one node at a time then cannot split the voters.
+// announced this program. If an operator replaces one node at a time, the nodes that are left then are a minority.
 func (d *duties) requestSwitch(ctx context.Context) error {
 	d.idle.Wake()
 	c := d.peers.current()
-	if c.Self != membership.RoleVoter || !d.path.Status().CaughtUp ||
-		votersThatSpeak(c.Members, d.fsm.Speaks()) < membership.Quorum(len(c.Voters)) {
+	quorum := membership.Quorum(len(c.Voters))
+	if c.Self != membership.RoleVoter || !d.path.Status().CaughtUp || votersThatSpeak(c.Members, d.fsm.Speaks()) < quorum {
 		return nil
 	}
 	due, err := ReadIn(d.fsm, d.store.ViewOrdered, membership.Name, func(tx machine.Tx) (bool, error) {
@@ -117,7 +117,8 @@ func (d *duties) requestSwitch(ctx context.Context) error {
 			return false, err
 		}
 		asked, err := membership.SwitchRequests(tx)
-		return !slices.Contains(asked, d.self), err
+		// Only a request completes the switch, so it is repeated if a recovery has made the stored ones a quorum.
+		return !slices.Contains(asked, d.self) || len(asked) >= quorum, err
 	})
 	if err != nil || !due {
 		return err

@@ -75,7 +75,11 @@ func (s *solo) voterFor(operator string) *solo {
 	other.Cluster = s.Genesis.Hash()
 	_, _, err = client.Do(s.Ctx, s.As(other), membership.KindApprove, membership.Approve{Change: change})
 	s.Must(err)
+	return s.secondVoter(invitation)
+}
 
+// secondVoter starts a node with an invitation, and waits until it votes.
+func (s *solo) secondVoter(invitation membership.Invitation) *solo {
 	next := &solo{Solo: nodetest.Solo[*served]{TB: s.TB, Ctx: s.Ctx}, cfg: s.cfg, servesOldVersions: s.servesOldVersions}
 	next.cfg.Dir, next.cfg.Listen = s.TempDir(), []string{fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", freeport.Find(s))}
 	s.Cleanup(next.stop)
@@ -102,5 +106,22 @@ func TestAfterTheSwitchProofsCountAnUnconfirmedVoterAsItsInviters(t *testing.T) 
 	s.Must(err)
 	if got.Epoch != before+1 || len(got.Signers) != 2 || !slices.Equal(got.Operators, []string{"op"}) {
 		t.Errorf("in epoch %d, %v have signed for %v", got.Epoch, got.Signers, got.Operators)
+	}
+}
+
+// A recovery leaves the same state as this removal, which is quicker to arrange.
+func TestTheSwitchHappensIfFewerVotersMakeTheStoredRequestsAQuorum(t *testing.T) {
+	t.Parallel()
+	s := servingAt(t, 4)
+	leaving := s.secondVoter(s.Invite(membership.RoleVoter, time.Hour))
+	s.Must(s.Node.author.act(s.Ctx, string(membership.KindSwitch), membership.None{}))
+	s.Do("op", string(membership.KindRemove), membership.Remove{Node: leaving.Node.ID()})
+	if members := s.members(); members.FSMVersion != 4 || len(members.Members) != 1 {
+		t.Fatalf("before the restart: %+v", members)
+	}
+	leaving.stop()
+	restartTogether(s)
+	if got := s.members().FSMVersion; got != 5 {
+		t.Errorf("the node serves version %d, want 5", got)
 	}
 }

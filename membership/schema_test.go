@@ -38,6 +38,7 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 				join(`,"addrs":` + many + `]`), join(`,"addrs":["/dns/` + strings.Repeat("a", 246) + `/tcp/1"]`), join(`,"x":1`), strings.Replace(join(""), "..", ".", 1), strings.Replace(join(""), "voter", "removed", 1),
 				strings.Replace(join(""), `"proof"`, `"Proof"`, 1), `{}`}},
 		string(KindRestate):         {[]string{`{}`}, []string{`{"x":1}`}},
+		string(KindSwitch):          {[]string{`{}`}, []string{`{"x":1}`}},
 		string(KindReady):           {[]string{`{}`}, []string{`{"x":1}`, `null`, `[]`}},
 		string(KindRemove):          {[]string{`{"node":"` + node + `"}`}, []string{`{"node":"` + node[:51] + `"}`, `{"node":"` + node[:51] + `0"}`, `{"node":"agent"}`, `{}`}},
 		string(KindUpgrade):         {{`{"version":2}`, `{"version":9,"without":["` + node + `"]}`}, {`{}`, `{"version":1}`, `{"version":"2"}`, `{"version":2,"without":["x"]}`, `{"version":2,"without":["` + node + `","` + node + `"]}`}},

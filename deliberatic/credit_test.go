@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -124,6 +125,7 @@ func TestEachOperatorAndEachClaimHasItsOwnAccount(t *testing.T) {
 // The adversary plays all members and the evaluator. It also chooses which answer is true after it has seen the
 // verdict, which outcomes are reported and when, and how many rounds run at once.
 func TestNoAdversaryCostsMoreRightVerdictsThanTheCredit(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	answers := []string{"A", "B", "C"}
 	worst, random := 0, seeded(t)

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -32,6 +33,7 @@ func TestANewVoterEpochFreezesTheRoundAgainWithTheSameOutcome(t *testing.T) {
 // Thousands of rounds may be frozen when an epoch begins, and writes wait
 // behind every entry.
 func TestANewVoterEpochFreezesOnlySoManyRoundsInOneEntry(t *testing.T) {
+	testmode.E2E(t)
 	const all, most = 40, 9
 	r := newRig(t)
 	for range all {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -116,6 +117,7 @@ func TestChallengesCountOnceAndOnlyWithCheckedEvidence(t *testing.T) {
 }
 
 func TestUnderMeritFurtherEvidenceLowersNoWeight(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		r := newRigOfFive(t)

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -158,6 +159,7 @@ func (r *rig) push(t *rapid.T, round *deliberatic.Round, friends []string, facts
 }
 
 func TestNoOpeningLetsFewerPartiesMeetABoundaryThanItNames(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	verdicts := 0
 	rapid.Check(t, func(rt *rapid.T) {
@@ -206,6 +208,7 @@ func TestNoOpeningLetsFewerPartiesMeetABoundaryThanItNames(t *testing.T) {
 const reviewLaw = "name: r\nversion: 1\nhard_boundaries:\n  - {id: r, rule: human_impact → human_review}\n"
 
 func TestNoOpeningGivesTheOpenerTheReviewOrAVerdictBySilence(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	reviewed := 0
 	rapid.Check(t, func(rt *rapid.T) {

@@ -160,6 +160,7 @@ func (s search) run(t *testing.T, influence deliberatic.Influence, violated func
 
 // By default the search covers three and four members. DELIBERD_LONG=1 adds five, and more weights.
 func TestNoStrategyOfOneMemberAchievesMoreThanAVote(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	some, many := []float64{0, 1}, []float64{0, 0.3, 0.76, 1}
 	searches := []search{{[]float64{0.76, 0.76}, many, many}, {[]float64{1, 0.2}, many, many}, {[]float64{0.76, 0.3, 1}, some, []float64{1}}}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // wantSummary lets a round end, and looks for phrases in its summary.
@@ -65,6 +66,7 @@ func TestASummaryLeavesOutASupportThatDidNotCount(t *testing.T) {
 }
 
 func TestASummaryNamesAChallengeAndACircle(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	r := newRigOfFive(t)
 	round := r.open(nil)

@@ -322,6 +322,7 @@ func TestEveryRoundConservesPointsWithinTheBounds(t *testing.T) {
 }
 
 func TestAMemberThatIsNeverRightEndsWithTheLowestReputation(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	for name, bad := range map[string]say{
 		"challenges everything": {answer: "b", value: 1, challenges: true},

@@ -65,6 +65,7 @@ func fellows() []*fellow {
 }
 
 func TestAYearRanksAgentsBySkill(t *testing.T) {
+	testmode.E2E(t)
 	seeds := testmode.Size(1, 5)
 	for _, version := range []uint64{1, feature.Latest} {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/testkit/bubble"
 	"github.com/deliberd/deliberd/internal/testkit/memnet"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // site is a voter on a network in memory. These tests run in virtual time, so their bounds do not depend on the machine.
@@ -241,6 +242,7 @@ func TestANodeOfAnOlderReleaseKeepsItsConnectionsAndIsNoRelay(t *testing.T) {
 }
 
 func TestTheTrafficForEachPairDoesNotGrowWithTheCluster(t *testing.T) {
+	testmode.E2E(t)
 	bubble.Test(t, func(t *testing.T, network *memnet.Network) {
 		writesForEachPair := func(n int) float64 {
 			m := newMesh(t, network, n, 0, 1)

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/clock"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -161,6 +162,7 @@ func TestTimeDoesNotGoBackToBeforeWhatEarlierVersionsForgot(t *testing.T) {
 }
 
 func TestTimeGoesBackOnlyAfterAllThatIsDueHasExpired(t *testing.T) {
+	testmode.E2E(t)
 	a := running(t)
 	var proposals [][]byte
 	for i := range 900 {

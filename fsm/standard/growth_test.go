@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -104,6 +105,7 @@ func (w *world) costs() map[string]int {
 }
 
 func TestNoCommonReadGrowsWithTheEndedDecisions(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	w := newCrowd(t)
 	w.decideMany(40)

@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/moves"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -35,6 +36,7 @@ func stageOf(e ballots) stage {
 
 // Each kind is offered in the first state of some scene, so the last check does not depend on luck.
 func TestEveryOfferedMoveIsAcceptedAndEveryAcceptedMoveIsOffered(t *testing.T) {
+	testmode.E2E(t)
 	s := stageOf(newBallots(t))
 	s.debates()
 	s.amendment()

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -168,6 +169,7 @@ func TestThePreviewSaysWhenNoVoterMayBeDown(t *testing.T) {
 }
 
 func TestAnOperatorsInvitationsAndObserversAreBounded(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	w := fourAt(t, fsm.Version)
 	for i := range 256 {

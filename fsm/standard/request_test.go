@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -335,6 +336,7 @@ func TestARestoreVoidsEveryRequestThatCouldStillStart(t *testing.T) {
 }
 
 func TestVoidingManyRequestsTakesSeveralEntriesAndSparesANewOne(t *testing.T) {
+	testmode.E2E(t)
 	const requests = 900
 	r := newRequester(t)
 	for batch := range requests / 100 {

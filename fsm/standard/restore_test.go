@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/voiding"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -200,6 +201,7 @@ func TestARestoreVoidsStandingApprovalsAndOffers(t *testing.T) {
 }
 
 func TestVoidingTakesSeveralEntriesAndNothingDecidesACallMeanwhile(t *testing.T) {
+	testmode.E2E(t)
 	const calls = 600
 	e := newRestorable(t, fsm.Version)
 	var actions [][]byte

@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 	"github.com/deliberd/deliberd/membership"
@@ -380,6 +381,7 @@ func TestAProposalIsArchivedByItsLastDecisionAndKeepsItsRequirements(t *testing.
 }
 
 func TestALongLogIsArchivedInBoundedSegments(t *testing.T) {
+	testmode.E2E(t)
 	a := newAgeing(t)
 	for range 3 {
 		var actions [][]byte

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/testkit/mutate"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/jepsen"
 	"github.com/deliberd/deliberd/jepsen/check"
 )
@@ -58,6 +59,7 @@ func TestEveryCheckerHasAMutantWithASchedule(t *testing.T) {
 }
 
 func TestOnlyTheExpectedCheckerCatchesAndOnlyIfTheControlPasses(t *testing.T) {
+	testmode.E2E(t)
 	for _, c := range []struct {
 		checker, mutantFails, controlFails string
 		want                               error
@@ -82,6 +84,7 @@ func TestOnlyTheExpectedCheckerCatchesAndOnlyIfTheControlPasses(t *testing.T) {
 }
 
 func TestTheControlGetsEachFailingSeedUntilItPassesInTime(t *testing.T) {
+	testmode.E2E(t)
 	var controls []uint64
 	err := try(t, "jepsen adversary memory", func(control bool, seed uint64) string {
 		if !control {

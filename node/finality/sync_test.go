@@ -10,7 +10,6 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/pbft"
@@ -69,7 +68,6 @@ func TestAStateEndsWithTheEntryThatCameWithIt(t *testing.T) {
 
 // The voter that needs the state may be the one without which nothing is attested.
 func TestAStateIsProvenInAnEpochInWhichNothingIsAttestedYet(t *testing.T) {
-	testmode.E2E(t)
 	s := alone(t)
 	outcomes := s.admit(s.key())
 	s.Applied(outcomes...)

@@ -75,6 +75,7 @@ func (l *local) voteEarly(own Member, disk pbft.Restored) {
 }
 
 func TestEngineFollowsTheSpecificationAfterAnEarlyVote(t *testing.T) {
+	testmode.E2E(t)
 	bound{name: "early, without commits of others", members: testmode.Size([]int{1}, []int{0, 1, 3}), hears: anyButCommits, forgetful: true, early: true}.explore(t)
 	bound{name: "early, commits and few other votes", members: []int{0, 3}, hears: mostlyCommits, forgetful: true, early: true}.explore(t)
 }

@@ -359,6 +359,7 @@ func mostlyCommits(m *message) bool {
 // proposals and restarts. In each state of the engine, whatever it casts is
 // allowed, and when it rests nothing is left that is allowed and needs no timer.
 func TestEngineCastsWhatTheSpecificationAllowsAndNothingElse(t *testing.T) {
+	testmode.E2E(t)
 	// Members 2 and 3 differ by their place in lists alone.
 	bound{name: "without commits of others", members: testmode.Size([]int{0}, []int{0, 1, 3}), hears: anyButCommits, forgetful: true}.explore(t)
 	bound{name: "commits and few other votes", members: testmode.Size([]int{3}, []int{1, 3}), hears: mostlyCommits, forgetful: true}.explore(t)

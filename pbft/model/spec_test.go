@@ -40,6 +40,7 @@ func TestWithOneByzantineMemberEveryStateIsSafe(t *testing.T) {
 
 // TestExplorationReachesWhatItShould guards against rules that allow too little.
 func TestExplorationReachesWhatItShould(t *testing.T) {
+	testmode.E2E(t)
 	m := &Model{PBFT(3), []int{0}}
 	found := map[string]bool{}
 	see := func(what string, is bool) { found[what] = found[what] || is }

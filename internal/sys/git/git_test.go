@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/testkit/gittree"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func open(t *testing.T, dir string) *Repository {
@@ -121,6 +122,7 @@ func TestARepositoryCannotDivertAConnection(t *testing.T) {
 }
 
 func TestAnAnswerIsBounded(t *testing.T) {
+	testmode.E2E(t)
 	r := open(t, gittree.New(t).Dir)
 	if _, err := r.Feed(t.Context(), strings.Repeat("x", maxOutput+1), "stripspace"); !errors.Is(err, ErrTooLong) {
 		t.Errorf("a long answer: %v", err)

@@ -91,6 +91,7 @@ func TestACampaignEndsWhenItIsTold(t *testing.T) {
 }
 
 func TestAllBeforeTheNextSeedHaveBeenPlayedAndThatOneHasNot(t *testing.T) {
+	testmode.E2E(t)
 	for chunk := range int64(4) {
 		for after := 1; after < 400; after += 57 {
 			ctx, cancel := context.WithCancel(t.Context())

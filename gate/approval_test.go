@@ -160,6 +160,7 @@ func (tr *trial) permitted(set map[string]bool, named []string) (ids []string) {
 }
 
 func TestACallRunsOnlyIfEnoughPermittedPrincipalsSignedYesForItsHash(t *testing.T) {
+	testmode.E2E(t)
 	cases := testmode.Size(45, 900)
 	c := newCluster(t, 1)
 	trust := must(proof.NewTrust(must(client.Query(t.Context(), c.as("ada"), membership.QueryGenesis, membership.None{})).Genesis))
@@ -245,6 +246,7 @@ func TestACallRunsOnlyIfEnoughPermittedPrincipalsSignedYesForItsHash(t *testing.
 }
 
 func TestOnlyThoseWithAuthorityApproveACall(t *testing.T) {
+	testmode.E2E(t)
 	const (
 		people = "ada:1 ben:1 cyd:1 kim:1 eve:0"
 		gates  = "ada:0 ben:0 cyd:0 kim:1 eve:0"

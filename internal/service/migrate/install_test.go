@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -44,6 +45,7 @@ func result(t *testing.T, dir string) map[string]string {
 }
 
 func TestAMigrationSurvivesACrashAtEveryWrite(t *testing.T) {
+	testmode.E2E(t)
 	cfg := unpack(t, releases.One)[0]
 	original := Contents(t, cfg.Dir)
 	must(t, Run(t.Context(), cfg))

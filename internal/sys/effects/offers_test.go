@@ -12,9 +12,11 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/testkit/gittree"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestNoOfferCoversAFurtherRiskyEffect(t *testing.T) {
+	testmode.E2E(t)
 	h := gittree.New(t)
 	h.Write("app/README.md", "")
 	var lines []string

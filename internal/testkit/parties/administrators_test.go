@@ -50,6 +50,7 @@ func (in *intruder) checkMembersAgreed(h history) {
 
 // All operators act together, with every agent's key. They cannot wait the week that a reset takes.
 func TestAPinnedRuleNeedsItsMembersOwnKeys(t *testing.T) {
+	testmode.E2E(t)
 	testmode.Cases(t, 40)
 	base, catalog, accepted := organizations(t), newCatalog(t), map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {

@@ -34,6 +34,7 @@ func organizations(t *testing.T) *cluster {
 
 // Outsiders hold no quorum, own no domain, and have no part in any decision.
 func TestOutsidersChangeNothingInOthersDecisions(t *testing.T) {
+	testmode.E2E(t)
 	testmode.Cases(t, 100)
 	base, catalog, accepted := organizations(t), newCatalog(t), map[string]int{}
 	base.hire("zed", machine.Human, "eve")

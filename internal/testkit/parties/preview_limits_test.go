@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -18,6 +19,7 @@ import (
 // Previews in large claims and in other assemblies, and what they must never leave out.
 
 func TestALargeClaimDisablesNoPreview(t *testing.T) {
+	testmode.E2E(t)
 	c := deployCluster(t, fsm.Version)
 	claim := func(pattern string) {
 		c.doAll("membership.claim", object{"pattern": pattern, "owners": []string{"dune"}}, "dune", "acme", "cora")

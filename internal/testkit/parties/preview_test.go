@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/testkit/authenticator"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -222,6 +223,7 @@ func (c *cluster) comparePreview(by signer, kind string, body object) (proposed,
 }
 
 func TestEveryPreviewEqualsTheEffect(t *testing.T) {
+	testmode.E2E(t)
 	bodies := newCatalog(t)
 	var kinds []string
 	for _, k := range slices.Concat(membership.New().Kinds(), registry.New().Kinds()) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -234,6 +235,7 @@ func (c council) hintsOfChanges(r *rand.Rand, operators []string) hints {
 }
 
 func TestEveryChangeHadBothQuorums(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	bodies, operators := newCatalog(t), append(slices.Clone(councilMembers), "erin")
 	var kinds []string

@@ -68,6 +68,7 @@ var everyShape = []shape{
 }
 
 func TestTheStateGrowsByNoMoreThanWasCharged(t *testing.T) {
+	testmode.E2E(t)
 	testmode.Cases(t, 30)
 	base, catalog, accepted := organizations(t), newCatalog(t), map[string]int{}
 	crowd := base.hireCrowd(60)

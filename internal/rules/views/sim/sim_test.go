@@ -72,6 +72,7 @@ func TestASeedPlaysAlikeWhateverWasPlayedBefore(t *testing.T) {
 // TestWithTooManyByzantineVotersAgreementBreaks is the control: the oracles can fail. What
 // two quorums share must be Byzantine, which is f+1 voters but at n = 5.
 func TestWithTooManyByzantineVotersAgreementBreaks(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	for _, n := range testmode.Size([]int{4, 7}, []int{4, 5, 6, 7}) {
 		pl, mix := NewPlayer(), sim.Mix{Nodes: n, Kinds: []sim.Kind{sim.Equivocating, sim.DoubleVoter}, Excess: 2*quorum.Q(n) - n - quorum.F(n)}
@@ -88,6 +89,7 @@ func TestWithTooManyByzantineVotersAgreementBreaks(t *testing.T) {
 }
 
 func TestSchedulesHoldWhatTheyAreFor(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	missing := map[string]bool{}
 	for _, mark := range []string{

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"

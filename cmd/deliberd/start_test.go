@@ -95,13 +95,15 @@ func TestEveryDeclaredMethodHasItsSchemas(t *testing.T) {
 		}
 		delete(methods, name)
 	}
-	for _, m := range standard.Machines() {
-		for _, k := range m.Kinds() {
-			check(k.Name, true, k.Schema, k.Result)
-		}
-		for _, q := range m.Queries() {
-			check(q.Name, false, q.Schema, q.Result)
-		}
+	machines, err := standard.New(nil, nil, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, k := range machines.Kinds() {
+		check(k.Name, true, k.Schema, k.Result)
+	}
+	for _, q := range machines.Queries() {
+		check(q.Name, false, q.Schema, q.Result)
 	}
 	for name := range methods {
 		t.Errorf("%s is neither a kind nor a query", name)

@@ -45,7 +45,7 @@ var reaches = map[reach]string{
 		deliberatic.ratify deliberatic.amend deliberatic.vote
 		membership.add_operator membership.retire_operator membership.rekey_operator membership.approve membership.cancel membership.reject
 		membership.invite membership.uninvite membership.revoke_invitation
-		membership.remove membership.renew membership.upgrade membership.withdraw
+		membership.remove membership.renew membership.upgrade membership.withdraw membership.switch
 		membership.retain membership.erase membership.erase_left_behind membership.recover
 		deliberatic.certify clock.report membership.limit`,
 	rooms: `coalition.admit coalition.confirm coalition.create coalition.delivered coalition.enroll coalition.install_pack

@@ -14,6 +14,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // says runs a command line, and expects an exit code and a text on standard error.
@@ -27,6 +28,7 @@ func (s *shell) says(exit int, want, line string) string {
 }
 
 func TestAdviceLeadsWithTheLikelyCause(t *testing.T) {
+	testmode.E2E(t)
 	s := newShell(t)
 	s.says(cli.ExitUsage, "`deliberd proof verify` or `deliberd evidence verify`?", "verify x.proof")
 	s.says(cli.ExitRefused, "try: there is no deliberd.yaml here", "agent list --as kim")
@@ -58,6 +60,7 @@ func TestExecNamesABrokenInterpreterLineBeforeItAsks(t *testing.T) {
 }
 
 func TestProofFilesAreCheckedBeforeAskingAndEarlierOnesAreNamed(t *testing.T) {
+	testmode.E2E(t)
 	if ranAlone(t) {
 		return
 	}

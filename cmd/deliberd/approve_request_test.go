@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -65,6 +66,7 @@ func (s approvers) refused(who, line, code string) {
 }
 
 func TestApproveAndRejectAnswerEveryProtocol(t *testing.T) {
+	testmode.E2E(t)
 	if ranAlone(t) {
 		return
 	}

@@ -138,6 +138,7 @@ func TestAReplicatedBounceOutlivesItsLeaderAndEndsAsALocalOneDoes(t *testing.T) 
 }
 
 func TestAReplicatedBounceSurvivesABrokenCommandAndProvesAnAbort(t *testing.T) {
+	testmode.E2E(t)
 	if ranAlone(t) {
 		return
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // echoAgent returns the document as it got it.
@@ -43,6 +44,7 @@ func (s *shell) fileHas(name string, parts ...string) {
 }
 
 func TestBounceAdjudicatesBetweenAStubbornAndARuleBreakingAgent(t *testing.T) {
+	testmode.E2E(t)
 	s := bounceShell(t)
 	code, out, progress := s.run(againstStubborn("sh rulebreaker.sh", "--passes", "4", "--out", "agreed.md")...)
 	if code != cli.ExitDone {
@@ -61,6 +63,7 @@ func TestBounceAdjudicatesBetweenAStubbornAndARuleBreakingAgent(t *testing.T) {
 }
 
 func TestBounceIsStuckBetweenTwoStubbornAgents(t *testing.T) {
+	testmode.E2E(t)
 	s := bounceShell(t)
 	code, out, errs := s.run(againstStubborn("sh stubborn.sh", "--passes", "4", "--retries", "2", "--out", "contract.md", "--json")...)
 	var got decidecmd.BounceSummary
@@ -76,6 +79,7 @@ func TestBounceIsStuckBetweenTwoStubbornAgents(t *testing.T) {
 }
 
 func TestBounceKeepsEarlierPassesWhenAnAgentFails(t *testing.T) {
+	testmode.E2E(t)
 	for want, command := range map[string]string{
 		"empty_output":    "true",
 		"short_output":    "echo Please log in.",
@@ -96,6 +100,7 @@ func TestBounceKeepsEarlierPassesWhenAnAgentFails(t *testing.T) {
 }
 
 func TestBounceKillsAnAgentThatTakesTooLong(t *testing.T) {
+	testmode.E2E(t)
 	code, _, errs := bounceShell(t).run("bounce", "run", "contract.md", "--agent", "a=sleep 600", "--agent", "b=true", "--pass-timeout", "10ms")
 	if code != cli.ExitRefused || !strings.Contains(errs, "took longer than 10ms") {
 		t.Errorf("exit %d\n%s", code, errs)
@@ -116,6 +121,7 @@ func (c cancelOn) Write(b []byte) (int, error) {
 }
 
 func TestBounceRecordsAnInterruptedRunAsAborted(t *testing.T) {
+	testmode.E2E(t)
 	s := bounceShell(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -127,6 +133,7 @@ func TestBounceRecordsAnInterruptedRunAsAborted(t *testing.T) {
 }
 
 func TestBounceTellsAgentsTheirLensMarkersAndTurn(t *testing.T) {
+	testmode.E2E(t)
 	s := newShell(t)
 	s.in = "Log each request.\n"
 	var got decidecmd.BounceSummary

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // editor is a model that edits the document, and wraps it as chat models do.
@@ -30,6 +31,7 @@ func editors(t *testing.T) *modeltest.Server {
 }
 
 func TestBounceTakesModelsAndCommandsInTheOrderGiven(t *testing.T) {
+	testmode.E2E(t)
 	s, server := bounceShell(t), editors(t)
 	original, _ := os.ReadFile("contract.md")
 	s.ok("bounce", "run", "contract.md", "--model", server.Spec("org/critic:7b"), "--model", server.Spec("writer"), "--out", "agreed.md")
@@ -45,6 +47,7 @@ func TestBounceTakesModelsAndCommandsInTheOrderGiven(t *testing.T) {
 }
 
 func TestBounceCountsEveryMarkerInAFileThatIsNotMarkdown(t *testing.T) {
+	testmode.E2E(t)
 	s := newShell(t)
 	os.WriteFile("quoted.tex", []byte("So ``a [CONTESTED] Use b.`` too.\n"), 0o600)
 	if code, out, _ := s.run("bounce", "check", "quoted.tex"); code != cli.ExitRefused || !strings.Contains(out, "1 contested") {

@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/sys/input/inputtest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 var printedULID = regexp.MustCompile(`\b[0-7][0-9A-HJKMNP-TV-Z]{25}\b`)
@@ -22,6 +23,7 @@ func shortOf(out string) string {
 }
 
 func TestCommandsTakeShortIDsAndFilesFromMail(t *testing.T) {
+	testmode.E2E(t)
 	if ranAlone(t) {
 		return
 	}

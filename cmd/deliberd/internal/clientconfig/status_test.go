@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func putFile(t *testing.T, path, text string) {
@@ -34,6 +36,7 @@ func emptyHome(t *testing.T) string {
 func says(lines []string, text string) bool { return strings.Contains(strings.Join(lines, "\n"), text) }
 
 func TestEachSourceOfClaudeCodesSettingsIsReadOrNamed(t *testing.T) {
+	testmode.E2E(t)
 	const off, managedOnly = `{"disableAllHooks": true}`, `{"allowManagedHooksOnly": true}`
 	for _, tc := range []struct{ file, text, skipped, unchecked string }{
 		{"tree/sub/.claude/settings.json", off, "disableAllHooks", ""},

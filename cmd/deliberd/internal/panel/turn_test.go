@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/agent"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -169,6 +170,7 @@ func TestTimeInALocalServersQueueDoesNotCountAgainstAModel(t *testing.T) {
 }
 
 func TestACommandTakesASeat(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	if runtime.GOOS == "windows" {
 		t.Skip("the commands are for sh")

@@ -23,7 +23,7 @@ import (
 
 // The scripted year: what ratings and weights make of twelve agents whose skill is
 // known, over 200 rounds in three domains. docs/internals/accuracy.md tells its rules and shows
-// its plot, which `DELIBERD_LONG=1 go test ./deliberatic -run Year -args -rewrite` writes again.
+// its plot, which `DELIBERD_LONG=1 go test -tags e2e ./deliberatic -run Year -args -rewrite` writes again.
 const (
 	yearRounds  = 200
 	yearVoices  = 8 // of twelve agents in each round

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/testkit/pushtest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/internal/room"
 )
@@ -39,6 +40,7 @@ func (p *person) pushed(service *pushtest.Service, want string) {
 }
 
 func TestAMemberIsNotifiedOnceOfEachWaitThePlanAndANewTime(t *testing.T) {
+	testmode.E2E(t)
 	stuck := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
 		<-r.Context().Done()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/internal/room"
 )
@@ -80,6 +81,7 @@ func holders(v room.View) (seats string) {
 }
 
 func TestPeopleTakeSwapAndGiveUpJobsAndTalkChangesNothing(t *testing.T) {
+	testmode.E2E(t)
 	s := newSite(t, 1, func(*node.Config) {})
 	all := s.dinner(2, inDays(8), "sort out a car", "cake", "drinks")
 	mia, tom := all[0], all[1]

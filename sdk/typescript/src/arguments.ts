@@ -53,13 +53,19 @@ export interface ReadOptions {
   thread?: string | undefined;
 }
 
-/** How they are shown. */
-export interface ShowOptions {
+/** Another form that a call may have had when it was asked for. It only serves to find the call's request. */
+export interface Variant {
+  /** Shows the call as if its receiver were wide, or were not. */
+  wide?: boolean;
+  /** Shows the call as if its named receiver had no outputs yet. */
+  beforeOutputs?: boolean;
+}
+
+/** How the values of a call are shown. */
+export interface ShowOptions extends Variant {
   server: string;
   /** Patterns for the names of secret arguments. */
   secrets?: readonly string[] | undefined;
-  /** Shows the call as if its receiver were wide, or were not. The result only serves to find its request. */
-  wide?: boolean | undefined;
 }
 
 type Identity = Pick<Settings, "signer">;
@@ -142,9 +148,12 @@ export class Snapshot {
     return sameShape(this.#own, other.#own) && sameShape({ value: this.#around }, { value: other.#around });
   }
 
-  async describe(identity: Identity, { server, secrets = [], wide }: ShowOptions): Promise<Described> {
+  async describe(identity: Identity, { server, secrets = [], wide, beforeOutputs }: ShowOptions): Promise<Described> {
+    const around = new Map(this.#around);
+    const earlier = beforeOutputs && around.get("$self")?.beforeOutputs;
+    if (earlier) around.set("$self", earlier);
     markSecrets(this.#own, secrets, "none");
-    for (const [name, shape] of this.#around) {
+    for (const [name, shape] of around) {
       if (name === "$thread") continue;
       markSecrets(shape, secrets, "chosen");
       markLarge(shape);
@@ -153,8 +162,8 @@ export class Snapshot {
       reserved.test(name) ? `$${name}` : name,
       part,
     ]);
-    const call = { ...this.#own, value: new Map([...own, ...this.#around]) };
-    const self = this.#around.get("$self");
+    const call = { ...this.#own, value: new Map([...own, ...around]) };
+    const self = around.get("$self");
     if (self?.wide !== undefined && (wide ?? self.wide)) {
       const name = new Map(partsOf(self).map(([field, id]) => [field, { ...id, secret: true }]));
       call.value.set("$self", { ...self, value: name });

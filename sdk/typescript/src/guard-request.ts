@@ -1,6 +1,6 @@
 // Finds the request that a guarded call continues, or opens one. See docs/reference/sdk-calls.md.
 import { hasExpired, lenientId, obtain, type AttemptOptions } from "./approval.js";
-import { binding, type Described } from "./arguments.js";
+import { binding, type Described, type Variant } from "./arguments.js";
 import { Caller } from "./caller.js";
 import { canonical } from "./canonical.js";
 import { notApproved, type Decision } from "./decision.js";
@@ -12,8 +12,13 @@ import { Tracked } from "./request.js";
 import type { Rule } from "./rule.js";
 import type { Session } from "./session.js";
 
-/** A receiver can become wide while its call waits. That hides its id, and must not make it another call. */
-type Form = (wide?: boolean) => Promise<Described>;
+type Form = (variant?: Variant) => Promise<Described>;
+
+/**
+ * While its call waits, a receiver can become wide, which hides its id. A named receiver can also get its first output,
+ * which adds $function. Neither must make it another call.
+ */
+const variants: Variant[] = [{ wide: true }, { wide: false }, { beforeOutputs: true }];
 
 /** The text of a call without its function and its history. */
 function textOf(call: Described["arguments"]): string {
@@ -42,7 +47,7 @@ export class GuardRequest {
 
   /** The request's id does not depend on the function, so a replay after a deploy is recognized. */
   async withCallId(form: Form, runs: string, callId: string): Promise<Decision> {
-    return this.withId(form, runs, await lenientId(callId, await form(true), this.server));
+    return this.withId(form, runs, await lenientId(callId, await form({ wide: true }), this.server));
   }
 
   async withId(form: Form, runs: string, id: string): Promise<Decision> {
@@ -53,8 +58,8 @@ export class GuardRequest {
     } catch (error) {
       if (!(error instanceof RefusedError) || error.code !== "other_call") throw error;
       const request = await Tracked.get(this.caller, id, this.rule);
-      for (const wide of [true, false]) {
-        const twin = await binding(await form(wide), runs);
+      for (const variant of variants) {
+        const twin = await binding(await form(variant), runs);
         if (request.fields.key === (await keyOf(twin, this.server))) return this.#obtain(twin, id);
       }
       const found = await this.#reconcile(request, call, exact);

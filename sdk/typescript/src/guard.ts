@@ -1,6 +1,6 @@
 // Puts an approval in front of a function. See docs/reference/sdk-calls.md.
 import type { AttemptOptions } from "./approval.js";
-import { binding, hashOfStates, Snapshot, type Call, type Described } from "./arguments.js";
+import { binding, hashOfStates, Snapshot, type Call, type Described, type Variant } from "./arguments.js";
 import { Owner } from "./attempts.js";
 import { hashOf } from "./canonical.js";
 import { copy } from "./copy.js";
@@ -84,7 +84,8 @@ async function decide(session: Session, made: Invocation, rule: Rule, attempt: A
   const owner = new Owner(snapshot.isNamed ? 0 : fn.moment, snapshot.unnamed);
   const [show, began] = [{ server: rule.server ?? settings.id, secrets: rule.secrets }, Date.now()];
   const request = new GuardRequest(session, rule, attempt);
-  const form = async (wide?: boolean) => withFunction(await snapshot.describe(settings, { ...show, wide }), made);
+  const form = async (variant: Variant = {}) =>
+    withFunction(await snapshot.describe(settings, { ...show, ...variant }), made, variant);
   const shown = await form();
   const warn = () => {
     if (snapshot.isNamed) return;
@@ -105,7 +106,7 @@ async function decide(session: Session, made: Invocation, rule: Rule, attempt: A
       decision = await request.withoutId(await binding(shown, state), fn.code);
       owner.forget();
     } else {
-      decision = await request.withCallId(async (wide) => binding(await form(wide), state), fn.code, callId);
+      decision = await request.withCallId(async (variant) => binding(await form(variant), state), fn.code, callId);
     }
     warnIfContinued(decision.call.id);
     return decision;
@@ -118,9 +119,10 @@ async function decide(session: Session, made: Invocation, rule: Rule, attempt: A
 }
 
 /** A standing approval outlasts a change of the function's code, unless the tool stands for several functions. */
-async function withFunction(call: Described, { fn, snapshot }: Invocation): Promise<Described> {
+async function withFunction(call: Described, { fn, snapshot }: Invocation, variant: Variant): Promise<Described> {
   const state = fn.sharesToolWithOtherCode ? await hashOf([call.state ?? "", fn.code]) : call.state;
-  return { ...call, state, arguments: { ...call.arguments, ...(snapshot.isAbridged && { $function: fn.name }) } };
+  const isAbridged = snapshot.isAbridged && !variant.beforeOutputs;
+  return { ...call, state, arguments: { ...call.arguments, ...(isAbridged && { $function: fn.name }) } };
 }
 
 /** A call whose id is missing by mistake must not run without the protection of one. */

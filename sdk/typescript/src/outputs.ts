@@ -3,6 +3,7 @@
 import { sourceOf } from "./classes.js";
 import { instanceOf } from "./instances.js";
 import { partsOf, textOf, type Shape } from "./shape.js";
+import { notesWithout } from "./values.js";
 
 /** Neither the brace of a template's expression nor a semicolon in a loop's header starts a statement. */
 const start = String.raw`(?<=[{;}]\s*)(?<!(?:\$\{|\bfor\s*\([^;)]*;)\s*)`;
@@ -56,7 +57,9 @@ export function withoutOutputs(self: Shape, names: readonly string[], receiver: 
   const outputs = partsOf(state).filter(isOutput);
   if (!outputs.length || self.type?.includes(" described")) return self;
   state.value = new Map(partsOf(state).filter((field) => !isOutput(field)));
+  const bare = { ...state, notes: notesWithout(state, outputs.map(([name]) => name)) };
+  const beforeOutputs = self.behind ? { ...self, behind: bare } : bare;
   const hashed = outputs.filter(([name]) => !counters.includes(name)).map(([, part]) => part);
   state.unnamed ??= { instance: instanceOf(receiver), state: textOf(hashed) };
-  return { ...self, partial: self.type ?? "receiver" };
+  return { ...self, partial: self.type ?? "receiver", beforeOutputs };
 }

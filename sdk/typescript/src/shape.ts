@@ -33,6 +33,8 @@ export interface Shape {
   partial?: string | undefined;
   /** For a receiver that goes by its id: whether that is hidden only because of its other properties. */
   wide?: boolean;
+  /** For a named receiver with outputs: the shape that it had before it got them. */
+  beforeOutputs?: Shape;
   unnamed?: Unnamed | undefined;
 }
 

@@ -315,7 +315,7 @@ export class Reader {
     }
     const shape: Shape = { value: fields };
     const order = entries.map(([key]) => (isFieldName(key) ? key : null));
-    if (place.ordered && !isAscending(order)) shape.notes = [`order ${JSON.stringify(order)}`];
+    if (place.ordered && !isAscending(order)) shape.notes = [orderNote + JSON.stringify(order)];
     if (pairs.length) addField(shape, "$entries", { type: "entries", value: pairs });
     return shape;
   }
@@ -332,6 +332,17 @@ const nameOf = (kind: Kind) => kind.name ?? kind.base;
 
 /** The class of a live object may be declared anew for each call. */
 const withoutToken = (name: string) => name.replace(/ [\da-f]{24}$/, "");
+
+const orderNote = "order ";
+
+/** The notes that an object would have if it lacked some of its keys. */
+export function notesWithout({ notes = [] }: Shape, keys: readonly (string | null)[]): string[] {
+  return notes.flatMap((note) => {
+    if (!note.startsWith(orderNote)) return note;
+    const order = (JSON.parse(note.slice(orderNote.length)) as (string | null)[]).filter((key) => !keys.includes(key));
+    return isAscending(order) ? [] : orderNote + JSON.stringify(order);
+  });
+}
 
 function isAscending(keys: (string | null)[]): boolean {
   return keys.every((key, index) => key !== null && (index === 0 || (keys[index - 1] ?? "") < key));

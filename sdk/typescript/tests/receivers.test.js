@@ -205,6 +205,49 @@ test("a row that becomes wide is the same call", async () => {
   }
 });
 
+/** Guards two functions of a named receiver that has no outputs yet. */
+function logging(tool, receiver) {
+  function refund() {
+    this.calls.push("refund");
+  }
+  function cancel() {
+    this.calls.push("cancel");
+  }
+  const guarded = (run) => () => client.guard(tool, run, now, { receiver })({}, { id: tool });
+  return { refund: guarded(refund), cancel: guarded(cancel) };
+}
+
+const withoutOutputs = {
+  "only an id": () => ({ id: "A" }),
+  "keys that are not in order": () => ({ tenant: "acme", id: "A" }),
+  toJSON: () =>
+    new (class Order {
+      id = "A";
+      toJSON() {
+        return this.id;
+      }
+    })(),
+};
+for (const [name, make] of Object.entries(withoutOutputs)) {
+  test(`a named receiver with ${name} continues its call after it has gained an output`, async () => {
+    const receiver = make();
+    const { refund } = logging(newTool(), receiver);
+    await approve(refund());
+    receiver.calls = [];
+    await refund();
+    await assert.rejects(refund(), { code: "already_started" });
+    assert.deepEqual(receiver.calls, ["refund"]);
+  });
+}
+
+test("a receiver that has gained an output lends its approval to no other function or receiver", async () => {
+  const tool = newTool();
+  await approve(logging(tool, { id: "A" }).refund());
+  await assert.rejects(logging(tool, { id: "B", calls: [] }).refund(), { code: "other_call" });
+  await assert.rejects(logging(tool, { id: "A", calls: [], to: "eve" }).refund(), { code: "other_call" });
+  await assert.rejects(logging(tool, { id: "A", calls: [] }).cancel(), { code: "undecided" });
+});
+
 test("another process's approval does not go to another receiver", async () => {
   const tool = newTool();
   const send = (each, fields, attempt) => method(each, tool, new Shop(fields))({}, attempt);

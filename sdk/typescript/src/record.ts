@@ -113,7 +113,7 @@ export async function load(caller: Caller, id: string, known?: Proven): Promise<
   return proveNewest(caller, id, await readClaims(caller, id), known);
 }
 
-/** No proof shows that nothing has happened so enough nodes must agree. Otherwise there are several claims. */
+/** No proof shows that nothing has happened since, so enough nodes must agree. Otherwise there are several claims. */
 export function readClaims(caller: Caller, id: string): Promise<(Fields | undefined)[]> {
   return caller.canvass("gate.request", { id }, readFields);
 }

@@ -41,7 +41,8 @@ export function renewPush() {
   const renew = async () => {
     if (!wanted()) return; // another tab has just switched it off
     await ensurePush(device(), await register());
-    choose({}); // an earlier release has noted only the key, and not the person
+    // This migrates stored browser data: an earlier release has stored the choices with only the key, and not the person.
+    choose({});
   };
   if (wanted()) inTurn(renew).catch(() => undefined);
 }

@@ -167,6 +167,14 @@ def test_an_id_is_continued_with_equal_objects_and_refused_for_others(shared: Cl
     assert [call(shared, id, *each) for each in (other, equal, first)] == ["other_call", "ran", "already_started"]
 
 
+def test_a_receiver_that_had_only_its_id_continues_its_call_with_more_attributes(shared: Cluster, id: str) -> None:
+    shop = Shop(id="A")
+    assert call(shared, id, shop.close) == "undecided"
+    answer(shared)
+    vars(shop).update(calls=[], refunded=True)
+    assert [call(shared, id, shop.close) for _ in range(2)] == ["ran", "already_started"]
+
+
 def test_a_worker_reads_what_is_beside_a_secret(shared: Cluster, id: str) -> None:
     def policy(call: Call) -> Rule:
         return {"approvers": ["lee" if call.arguments["argv"][0] == "rm" else "kim"]}

@@ -205,6 +205,20 @@ test("a row that becomes wide is the same call", async () => {
   }
 });
 
+for (const option of ["id", "callId"]) {
+  test(`a method with ${option} runs once although it adds a property to a receiver that had only its id`, async () => {
+    const tool = newTool();
+    function refund() {
+      this.refunded = true;
+    }
+    const [order, guarded] = [{ id: "A" }, client.guard(tool, refund, now)];
+    const call = () => guarded.call(order, {}, { [option]: tool });
+    await approve(call());
+    await call();
+    await assert.rejects(call(), { code: "already_started" });
+  });
+}
+
 /** Guards two functions of a named receiver that has no outputs yet. */
 function logging(tool, receiver) {
   function refund() {

@@ -156,12 +156,14 @@ def private_copy(arguments: Json, converter: Converter | None) -> dict[str, Any]
     """
     reader = Reader(converter, exact=True)
     _read_arguments(reader, arguments)
-    memo: dict[int, Any] = {id(value): value for value in reader.live}
+    # deepcopy stores an entry under the id of its memo. If a memo were freed, a new object could get that id.
+    memos: list[dict[int, Any]] = [{id(value): value for value in reader.live}]
     copies = {}
     for name, value in arguments.items():
-        attempt = dict(memo)
+        attempt = dict(memos[-1])
         try:
-            copies[name], memo = copy.deepcopy(value, attempt), attempt
+            copies[name] = copy.deepcopy(value, attempt)
+            memos.append(attempt)
         except (TypeError, copy.Error):  # such as a view of a mapping
             copies[name] = value
     return copies

@@ -66,7 +66,7 @@ func TestAKeyGoesOnlyToTheEndpointItWasConfiguredFor(t *testing.T) {
 	type env = map[string]string
 	openAIKey := env{"OPENAI_API_KEY": "k1\n"}
 	proxied := env{"OPENAI_API_KEY": "k1", "OPENAI_BASE_URL": "https://proxy.example/v1/"}
-	several := env{"OPENAI_API_KEY": "k1", "OPENROUTER_API_KEY": "k2", KeysVariable: "https://a.example=k3==, b.example/team/v1=k4 d.example/openai/deployments/x?a=1&api-version=2024-10-21=k5=="}
+	several := env{"OPENAI_API_KEY": "k1", "OPENROUTER_API_KEY": "k2", "DELIBERD_API_KEYS": "https://a.example=k3==, b.example/team/v1=k4 d.example/openai/deployments/x?a=1&api-version=2024-10-21=k5=="}
 	for _, c := range []struct {
 		spec          string
 		env           env

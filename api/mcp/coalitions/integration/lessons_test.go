@@ -13,15 +13,15 @@ import (
 	"github.com/deliberd/deliberd/coalition/host"
 )
 
-func TestEachKindOfAccountGetsItsLessonsInTheNextCoalition(t *testing.T) {
-	r := open(t, "ada")
+// installOuting installs a pack, and returns a function that moves the room to a new Coalition of that pack.
+func (r *room) installOuting(t *testing.T) (start func(goal string)) {
 	operator, err := r.cluster.Client(r.cluster.Operator())
 	check(t, err)
 	_, _, err = client.Do(t.Context(), operator, host.KindInstallPack, host.InstallPack{
 		Pack: []byte(`{"name": "outing", "version": "1.0.0", "roles": [{"id": "member", "may": ["charter", "decide"]}]}`),
 	})
 	check(t, err)
-	start := func(goal string) {
+	return func(goal string) {
 		made, err := r.operator.Create(t.Context(), coalition.Charter{
 			Goal: goal, Pack: &coalition.Pack{Name: "outing", Version: "1.0.0"},
 			Rules: []string{}, Deadline: hours(9), Deciders: []string{"ada"},
@@ -29,6 +29,11 @@ func TestEachKindOfAccountGetsItsLessonsInTheNextCoalition(t *testing.T) {
 		check(t, err)
 		r.id, r.links = made.CoalitionID, map[string]string{}
 	}
+}
+
+func TestEachKindOfAccountGetsItsLessonsInTheNextCoalition(t *testing.T) {
+	r := open(t, "ada")
+	start := r.installOuting(t)
 
 	const goal = "Hold the fair"
 	start(goal)
@@ -61,6 +66,24 @@ func TestEachKindOfAccountGetsItsLessonsInTheNextCoalition(t *testing.T) {
 	second.gets(200, "POST /v1/skills", obj{"earlier": []string{"", "public", second.token}}).lacks(goal)
 	second.gets(200, "GET /v1/skills", nil).lacks(goal)
 	second.gets(422, "POST /v1/skills", obj{"earlier": make([]string, 65)})
+}
+
+func TestAPersonWhoIsNamedInTheEnvironmentGetsTheirLessonsUnderAnyName(t *testing.T) {
+	t.Setenv("DELIBERD_PERSON", "kim") // so the test cannot be parallel, which open would make it
+	c, err := shared()
+	check(t, err)
+	r := openAt(t, c, "ada")
+	start := r.installOuting(t)
+
+	const goal = "Hold the fair"
+	start(goal)
+	a := r.connect(r.overStdio(t.TempDir(), coalitions.Config{}, nil), stateless)
+	a.joins("baker")
+	r.says(coalition.TypeDissolve, obj{"reason": "cancelled"})
+	a.does("leave_coalition", obj{})
+
+	start("Swim")
+	a.does("join_coalition", obj{"invite": r.link("swimmer")}).has(goal)
 }
 
 // granted is the viewer with an OAuth access token for its seat in the present Coalition.

@@ -87,8 +87,8 @@ func explain[D any](event PreviewEvent, notes func(D) ([]string, error)) ([]stri
 	return notes(data)
 }
 
-// seatNotes names the seat that a new invitation, or that of a pending change, takes away. The commands of 0.5.0
-// show a replacement as a plain invitation with these notes.
+// seatNotes names the seat that a new invitation, or that of a pending change, takes away. A replacement
+// must not pass for a plain invitation.
 func (t *trial) seatNotes(change string) (notes []string, _ error) {
 	all, err := t.after.replacements((*invitationRecord).unused)
 	if err != nil {

@@ -193,7 +193,7 @@ func (x *run) chargeFor(logs []*raft.Log, answers []any) {
 			continue
 		}
 		bytes, forged := unpaid(x.inspector, l.Data, o)
-		// Earlier releases can be led to order repeated or refused actions, but no forged ones.
+		// Only forged actions cost a leader its connection: no honest leader can be led to order those.
 		if d, exceeded := x.debts.charge(who, bytes, forged, o.Stamp); exceeded && received && x.blame(who.id) &&
 			d.forged && !who.relayed {
 			x.cfg.Host.Exceeded(who.id, errExcess)

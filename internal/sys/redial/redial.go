@@ -24,7 +24,7 @@ import (
 )
 
 // Silence is how long a request may wait for its response, or for the next bytes of it.
-// It exceeds the 15 s between the heartbeats of a node of release 0.4.0.
+// It is longer than the time between a node's heartbeats.
 const Silence = 20 * time.Second
 
 // step is the most bytes that must arrive within [Silence] for a download to go on. It is the size of a TLS record.

@@ -6,12 +6,15 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/internal/core"
@@ -53,6 +56,63 @@ func (s *solo) eventTypes() (types []string) {
 	return types
 }
 
+// switchRequests lists the voters that have asked for the switch.
+func (s *solo) switchRequests() []string {
+	asked, err := core.ReadIn(s.Node.parts.FSM, s.Node.core.ViewFinal, membership.Name, membership.SwitchRequests)
+	s.Must(err)
+	return asked
+}
+
+// awaitSwitching waits until the node is not ready, and says these words about the switch.
+func (s *solo) awaitSwitching(words string) {
+	s.Await(func() bool {
+		st, err := s.Node.Status(s.Ctx)
+		s.Must(err)
+		return !st.Ready && slices.ContainsFunc(st.Problems, func(p api.Problem) bool {
+			return p.Code == "switching" && strings.Contains(p.Message, words)
+		})
+	})
+}
+
+func TestANodeWithoutALeaderSaysThatItWaitsForTheSwitch(t *testing.T) {
+	t.Parallel()
+	alone := foundedAt(t, 4, 4)[0]
+	alone.launchUnready()
+	alone.awaitSwitching("3 voters must have announced this release, and 0 have")
+}
+
+func TestTheSwitchWaitsForAVoterWithAnOlderProgramButNotForEver(t *testing.T) {
+	t.Parallel()
+	for _, end := range []string{"the voter stops", "the time is up"} {
+		t.Run(end, func(t *testing.T) {
+			t.Parallel()
+			nodes, ahead := foundedAt(t, 4, 3), new(atomic.Int64)
+			older, current := nodes[0], nodes[1]
+			older.cfg.Speaks = fsm.Version - 1
+			for _, s := range nodes {
+				s.cfg.Clock = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+				s.launchUnready()
+			}
+			current.awaitSwitching("still run an older release: " + health.Short(older.Node.ID()))
+			time.Sleep(1500 * time.Millisecond) // each voter considers its request once a second
+			if asked := current.switchRequests(); current.Node.monitor.Ready() || slices.Contains(asked, current.Node.ID()) {
+				t.Fatalf("the voters have not waited, and %v have asked", asked)
+			}
+
+			if end == "the voter stops" {
+				older.stop()
+			}
+			began := time.Now()
+			current.Await(func() bool {
+				if end == "the time is up" { // the clocks step again for a voter that had not begun to wait
+					ahead.Store(int64(16 * time.Minute * (1 + time.Since(began)/(5*time.Second))))
+				}
+				return current.Node.core.CheckServing() == nil
+			})
+		})
+	}
+}
+
 func TestANodeServesNothingAndRunsNoFeatureBeforeTheSwitch(t *testing.T) {
 	t.Parallel()
 	nodes := foundedAt(t, 4, 2)
@@ -62,18 +122,8 @@ func TestANodeServesNothingAndRunsNoFeatureBeforeTheSwitch(t *testing.T) {
 	older.launchUnready()
 
 	// The older program does not count for the current one, which therefore does not ask for the switch.
-	current.Await(func() bool {
-		asked, err := core.ReadIn(current.Node.parts.FSM, current.Node.core.ViewFinal, membership.Name, membership.SwitchRequests)
-		current.Must(err)
-		return slices.Equal(asked, []string{older.Node.ID()})
-	})
-	current.Await(func() bool {
-		st, err := current.Node.Status(current.Ctx)
-		current.Must(err)
-		return !st.Ready && slices.ContainsFunc(st.Problems, func(p api.Problem) bool {
-			return p.Code == "switching" && strings.Contains(p.Message, "needs 2 voters with this release, and there are 1")
-		})
-	})
+	current.Await(func() bool { return slices.Equal(current.switchRequests(), []string{older.Node.ID()}) })
+	current.awaitSwitching("2 voters must have announced this release, and 1 have")
 
 	n, ctx := current.Node, current.Ctx
 	action, err := current.Operator.Key().Sign(n.Cluster(), nodetest.NewULID(current.cfg.withDefaults().Clock()), "agora.propose", "op", nodetest.OneVote)

@@ -35,10 +35,12 @@ type duties struct {
 	peers    *peerBook
 	signers  *signers
 	versions *versionGate
+	clock    func() time.Time
 	act      actFunc
 	duty     <-chan struct{} // the members have changed
 
 	telling, restating telling
+	switchBy           time.Time // when this voter stops waiting for older programs
 }
 
 // run sends the actions that a node owes the cluster, and repeats them until they show in the state. It announces

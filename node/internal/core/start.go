@@ -135,7 +135,7 @@ func (n *Core) Run(ready func() bool) {
 	owed := &duties{
 		self: n.keys.ID(), log: n.log, idle: &n.idle, store: n.store, fsm: n.fsm, repair: n.repair, marks: n.marks,
 		host: n.host, path: n.path, finality: n.finality, peers: n.peers, signers: n.signers,
-		versions: n.versions, act: n.author.act, duty: n.duty,
+		versions: n.versions, clock: n.cfg.Clock, act: n.author.act, duty: n.duty,
 	}
 	retainer := &retainer{
 		cfg: n.cfg, self: n.keys.ID(), log: n.log, idle: &n.idle, store: n.store, fsm: n.fsm, repair: n.repair,

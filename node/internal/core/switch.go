@@ -8,17 +8,26 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
+	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/internal/peers"
 	"github.com/deliberd/deliberd/store"
 )
 
-const switchFix = "install this release on all nodes, and start them; see `deliberd help upgrading`"
+const switchFix = "stop every node that runs an older release, and start all nodes with this one; " +
+	"see `deliberd help upgrading#from-a-version-below-5`"
+
+// switchDelay is how long a voter that runs an older program can hold up the switch. It gives operators the time to
+// stop that voter, and it is limited so that a Byzantine voter cannot keep the cluster out of service.
+const switchDelay = 15 * time.Minute
 
 var errNoState = machine.Refuse(api.CodeNotReady, "wait until it has caught up, or use another node", "this node has no state yet")
 
@@ -76,39 +85,61 @@ func (n *Core) CheckServing() error {
 // Switched is closed once the final state has a version that nodes serve.
 func (n *Core) Switched() <-chan struct{} { return n.versions.opened }
 
-// SwitchProblem reports that the node waits for the switch. It is empty afterwards.
+// SwitchProblem reports that a member waits for the switch, and for whom. It is empty afterwards.
 func (n *Core) SwitchProblem() []api.Problem {
+	c := n.peers.current()
 	refusal, waits := machine.IsRefusal(n.versions.check())
-	if !waits {
+	if !waits || c.Self == "" || n.repair.Repairing() {
 		return nil
 	}
 	problem := api.Problem{Code: "switching", Message: refusal.Message, Fix: refusal.Fix, Unready: true}
-	c := n.peers.current()
-	if ready, needed := votersThatSpeak(c.Members, n.fsm.Speaks()), membership.Quorum(len(c.Voters)); ready < needed {
-		problem.Message += fmt.Sprintf("; that needs %d voters with this release, and there are %d", needed, ready)
+	switch programs := programsOf(c, n.fsm.Speaks(), n.host.Connected()); {
+	case programs.current < programs.quorum:
+		problem.Message += fmt.Sprintf("; %d voters must have announced this release, and %d have",
+			programs.quorum, programs.current)
+	case len(programs.older) > 0:
+		problem.Message += fmt.Sprintf("; they wait up to %.0f minutes for these voters, which still run an older release: %s",
+			switchDelay.Minutes(), strings.Join(programs.older, ", "))
 	}
 	return []api.Problem{problem}
 }
 
-// votersThatSpeak counts the voters that have announced a program with this version or a later one.
-func votersThatSpeak(members []membership.Node, version uint64) (count int) {
-	for _, m := range members {
-		if m.Role == membership.RoleVoter && m.FSMVersion() >= version {
-			count++
+// voterPrograms says which programs the voters have announced.
+type voterPrograms struct {
+	quorum  int
+	current int      // voters whose program supports this one's version
+	older   []string // short ids of the other voters, if they are connected
+}
+
+func programsOf(c *peers.Set, version uint64, connected []string) voterPrograms {
+	programs := voterPrograms{quorum: membership.Quorum(len(c.Voters))}
+	for _, m := range c.Members {
+		switch {
+		case m.Role != membership.RoleVoter:
+		case m.FSMVersion() >= version:
+			programs.current++
+		case slices.Contains(connected, m.Node):
+			programs.older = append(programs.older, health.Short(m.Node))
 		}
 	}
-	return count
+	return programs
 }
 
 // requestSwitch sends this voter's request for the switch, unless the log has it.
 //
-// Earlier programs refuse the action, and would compute another state for its entry. So it waits until a quorum has
-// announced this program. If an operator replaces one node at a time, the nodes that are left then are a minority.
+// An older program refuses the action, computes another state for its entry, and then looks Byzantine. So the request
+// waits until a quorum has announced this program, and for [switchDelay] while another voter runs an older one.
 func (d *duties) requestSwitch(ctx context.Context) error {
 	d.idle.Wake()
 	c := d.peers.current()
-	quorum := membership.Quorum(len(c.Voters))
-	if c.Self != membership.RoleVoter || !d.path.Status().CaughtUp || votersThatSpeak(c.Members, d.fsm.Speaks()) < quorum {
+	programs := programsOf(c, d.fsm.Speaks(), d.host.Connected())
+	if c.Self != membership.RoleVoter || !d.path.Status().CaughtUp || programs.current < programs.quorum {
+		return nil
+	}
+	if d.switchBy.IsZero() {
+		d.switchBy = d.clock().Add(switchDelay)
+	}
+	if len(programs.older) > 0 && d.clock().Before(d.switchBy) {
 		return nil
 	}
 	due, err := ReadIn(d.fsm, d.store.ViewOrdered, membership.Name, func(tx machine.Tx) (bool, error) {
@@ -118,7 +149,7 @@ func (d *duties) requestSwitch(ctx context.Context) error {
 		}
 		asked, err := membership.SwitchRequests(tx)
 		// Only a request completes the switch, so it is repeated if a recovery has made the stored ones a quorum.
-		return !slices.Contains(asked, d.self) || len(asked) >= quorum, err
+		return !slices.Contains(asked, d.self) || len(asked) >= programs.quorum, err
 	})
 	if err != nil || !due {
 		return err

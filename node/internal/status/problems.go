@@ -28,6 +28,7 @@ func (mon *Monitor) Problems() []api.Problem {
 		return slices.Concat(
 			mon.spaceProblems(), // it may be why there is no leader, and only an operator ends it
 			mon.servingProblems(),
+			mon.core.SwitchProblem(),
 			mon.incidentProblems(),
 			mon.archiveDiskProblems(),
 			mon.core.Problems(),
@@ -93,5 +94,5 @@ func (mon *Monitor) servingProblems() []api.Problem {
 	case raft.Cramped || leader.Answers && leader.Says.DiskFull: // a leader stays so only where nobody has room
 		return because(store.CodeDiskFull, "writes are refused: too few voters have room on their disks", health.SpaceFix)
 	}
-	return mon.core.SwitchProblem()
+	return nil
 }

@@ -26,6 +26,7 @@ func (mon *Monitor) upgradeWarnings() []api.Problem {
 		Code:    health.CodeUpgradeDue,
 		Message: fmt.Sprintf("the cluster has state-machine version %d, and this node supports version %d", version, supported),
 		Fix: fmt.Sprintf("once every node runs this release, have the operators run `deliberd upgrade %d`; "+
-			"that cannot be undone (`deliberd help upgrading`)", supported),
+			"that cannot be undone (`deliberd help upgrading`). If they have, "+
+			"`deliberd call membership.changes` shows for whom the request waits", supported),
 	}}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
 	"github.com/deliberd/deliberd/internal/service/mint"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )
@@ -118,6 +119,7 @@ func startSteward(t *testing.T, s *shell) string {
 }
 
 func TestAConnectorJoinsACoalitionThatStartedFromAGoalUnderAModelsAudit(t *testing.T) {
+	testmode.E2E(t)
 	s := newShell(t)
 	audit := startSteward(t, s)
 	c := testcluster.Start(t, embedded.Config{

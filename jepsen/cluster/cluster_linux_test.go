@@ -16,6 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/host"
 )
@@ -44,6 +45,7 @@ func eventually(t *testing.T, what string, holds func() bool) {
 }
 
 func TestANodeRunsWhenNoFaultKeepsItDown(t *testing.T) {
+	testmode.E2E(t)
 	n := sleeper(t)
 	stopped := func() bool {
 		stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", n.PID()))
@@ -75,6 +77,7 @@ func TestANodeRunsWhenNoFaultKeepsItDown(t *testing.T) {
 }
 
 func TestOnlyAnExitThatNobodyAskedForIsRecorded(t *testing.T) {
+	testmode.E2E(t)
 	n := sleeper(t)
 	n.Kill()()
 	pid := n.PID()
@@ -142,6 +145,7 @@ func TestTheLeaderIsWhoClaimsTheHighestTerm(t *testing.T) {
 }
 
 func TestAPanicIsRecordedEvenInANodeThatIsBeingStopped(t *testing.T) {
+	testmode.E2E(t)
 	n := sleeper(t)
 	if err := os.WriteFile(n.logFile(), []byte("panic: while closing\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -8,10 +8,12 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/conformance"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // Surfaces read these variables by the names in docs/reference/conformance.md.
 func TestASurfaceFindsItsNodeAndTokenInTheEnvironment(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	if runtime.GOOS == "windows" {
 		t.Skip("the command is for a POSIX shell")

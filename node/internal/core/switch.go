@@ -23,7 +23,7 @@ import (
 )
 
 const switchFix = "stop every node that runs an older release, and start all nodes with this one; " +
-	"see `deliberd help upgrading#from-a-version-below-5`"
+	"if a quorum is lost for good, use `deliberd recover`; see `deliberd help upgrading#from-a-version-below-5`"
 
 // switchDelay is how long a voter that runs an older program can hold up the switch. It gives operators the time to
 // stop that voter, and it is limited so that a Byzantine voter cannot keep the cluster out of service.

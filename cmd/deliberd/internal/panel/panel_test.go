@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -125,6 +126,7 @@ func wantCode(t testing.TB, err error, code string) *client.Error {
 }
 
 func TestTwoThatAgreeBeatAHostileModelUnderEveryMethod(t *testing.T) {
+	testmode.E2E(t)
 	t.Parallel()
 	for _, method := range []string{deliberatic.Merit, deliberatic.Specification, deliberatic.TrackRecord, "fixed-point", "quadratic-energy", "rectified"} {
 		var progress bytes.Buffer

@@ -346,17 +346,17 @@ def test_a_plain_function_keeps_its_arguments_and_shares_no_approval_with_its_na
         return first.agora.get(roundId=subject)["proposal"]["action"]["arguments"]
 
     first, second, rule = node.client(), node.client(), {**KIM, "may_vary": ["cents"]}
-    billing, shop = first.guard(wait=0, **rule)(pay_in("billing")), second.guard(wait=0, **rule)(pay_in("shop"))
+    billing, store = first.guard(wait=0, **rule)(pay_in("billing")), second.guard(wait=0, **rule)(pay_in("store"))
     approve(node, subject := pending(billing, 7))
-    approve(node, other := pending(shop, 7))
+    approve(node, other := pending(store, 7))
     assert shown(subject) == shown(other) == {"cents": 7}
-    assert (billing(7), shop(7)) == ("billing", "shop")
+    assert (billing(7), store(7)) == ("billing", "store")
 
-    other = pending(shop, 8)
+    other = pending(store, 8)
     offer = first.query("gate.standing", {"gate": "program", "subject": other})["standing"][0]
     approve(node, other)
-    assert '$function="shop.pay"' in offer["scopes"][0]["words"]
+    assert '$function="store.pay"' in offer["scopes"][0]["words"]
 
-    first.guard(wait=0, **rule)(pay_in("shop"))
+    first.guard(wait=0, **rule)(pay_in("store"))
     approve(node, subject := pending(billing, 9))
     assert shown(subject) == {"cents": 9, "$function": "billing.pay"}

@@ -42,6 +42,7 @@ class Order:
 
 
 # A description has the name of the module, which would depend on how pytest imports this file.
+# No other test may guard a function named shop.pay: the SDK would then tell the two apart by their code.
 pay.__module__ = Order.__module__ = Order.refund.__module__ = "shop"
 
 
